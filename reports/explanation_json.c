@@ -88,6 +88,7 @@ json_t *report_explanation_object(const struct report_run *run)
     json_object_set_new(all, "sentence", report_json_text(run->failure->sentence));
     json_object_set_new(all, "time_ns", json_integer((json_int_t)run->failure->time_ns));
     json_object_set_new(all, "timeline", report_json_events(run->failure->events, run->failure->event_count));
+    json_object_set_new(all, "why", report_json_reasons(run->failure->events, run->failure->event_count));
     json_object_set_new(all, "faults", faults(explanation));
     json_object_set_new(all, "without_spare",
                         explanation->reduced.rate.runs > 0 ? counts(&explanation->reduced) : json_null());

@@ -36,7 +36,7 @@
  *     steps         with --exhaust: see steps.c
  *     failed_seeds  the first of them
  *     failures      [{kind seed judge promise sentence finding drawn time_ns replay
- *                     events: [{time_ns member what}]}]; judge, promise and
+ *                     events: [{time_ns member what}] why: [{text depth}]}]; judge, promise and
  *                   time_ns are null where no judge found it
  *
  *   unfinished   only of a campaign that did not come to its end: a list of sentences
@@ -286,6 +286,7 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "replay",
                             own_text(report_text_replay(campaign, tally->scenario, failure->seed)));
         json_object_set_new(one, "events", report_json_events(failure->events, failure->event_count));
+        json_object_set_new(one, "why", report_json_reasons(failure->events, failure->event_count));
         if (campaign_rows_are_view(failure->events, failure->event_count)) {
             json_object_set_new(one, "statements",
                                 report_json_statements(failure->events, failure->event_count));

@@ -13,5 +13,7 @@ json_t *report_json_text(const char *text);
 json_t *report_json_events(const struct campaign_event *events, size_t count);
 /* The rows that report_json_events leaves out. */
 json_t *report_json_statements(const struct campaign_event *events, size_t count);
+/* The diagnosis that ends these rows, which may be empty. */
+json_t *report_json_reasons(const struct campaign_event *events, size_t count);
 
 #endif

@@ -36,6 +36,7 @@ add_subdirectory(shrink)
 add_subdirectory(target)
 add_subdirectory(trace)
 add_subdirectory(world)
+add_subdirectory(world/diagnosis)
 
 if(FAULTLINE_SANITIZE)
     target_sources(faultline_sim PRIVATE world/memory/heap_malloc.c world/memory/pool_malloc.c)

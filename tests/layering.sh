@@ -77,7 +77,7 @@ BEGIN {
     allow("sim/server", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/deployment/* sim/disk/* sim/image/* sim/linux/* sim/script/ sim/symbols/* sim/target/ sim/trace/* sim/world/ " \
         "sim/check/client/other_clients.h sim/check/workloads/writes.h sim/debug/debug.h sim/deployment/kubernetes/kubernetes.h sim/linux/native/native.h sim/linux/process/refused.h")
     allow("sim/etcd", "core/ sim/base/ sim/check/* sim/disk/* sim/linux/* sim/server/ sim/target/ sim/world/ sim/yaml/ " \
-        "sim/check/client/initial_store.h sim/check/client/other_clients.h sim/check/raft/observed/rules.h")
+        "sim/check/client/initial_store.h sim/check/client/other_clients.h sim/check/raft/observed/rules.h sim/trace/listener.h")
     allow("sim/drivers", "core/ sim/base/ sim/check/* sim/check/finding/ sim/script/ sim/server/ sim/target/ sim/world/ " \
         "sim/campaign/claims.def sim/check/client/other_clients.h sim/check/client/swap.h " \
         "sim/check/raft/observed/shown/shown.h sim/trace/details.h sim/trace/trail.h")
@@ -93,6 +93,7 @@ BEGIN {
     allow("sim/bench", "core/ sim/")
     allow("sim/cmd", "core/ sim/ reports/")
     allow("reports", "core/ sim/")
+    hide("sim/world/diagnosis/journal.h")
     hide("sim/check/consistency.h sim/check/markup.h sim/check/table.h sim/disk/strict_state.h sim/image/folder_archive.h")
     hide("sim/linux/allocator.h sim/linux/backend.h sim/linux/kernel.h sim/symbols/go_table.h sim/symbols/statements.h sim/trace/format.h")
     floor("self answers conf_change cluster commit_index")

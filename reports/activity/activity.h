@@ -35,6 +35,7 @@ struct report_lease {
     double due_s;
     double gone_s; /* NAN if its end was not seen. */
     bool is_revoked;
+    bool is_named; /* A finding is about it. */
     const json_t *renewed_ns;
     const json_t *extended_ns;
 };

@@ -1,7 +1,8 @@
 /* The rows of leases. A lease is a bar from its grant to its end, with marks for renewals, extensions, the time at
  * which it was due, and its end. The time that an early lease lost is a labelled box.
  *
- * A run can have far more leases than there are rows. Those that ended early get a place first, then the latest. */
+ * A run can have far more leases than there are rows. The one that a finding is about gets a place first, then those that
+ * ended early, and then the latest. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/activity/layout.h"
 
@@ -98,6 +99,16 @@ static uint32_t free_row(const struct report_layout *layout, const struct report
     return NO_ROW;
 }
 
+enum rank { RANK_NAMED, RANK_EARLY, RANK_OTHER };
+
+static enum rank rank_of(const struct report_lease *lease)
+{
+    if (lease->is_named) {
+        return RANK_NAMED;
+    }
+    return report_lease_is_early(lease) ? RANK_EARLY : RANK_OTHER;
+}
+
 void report_layout_leases(struct report_layout *layout, const struct report_activity *activity,
                           bool is_compact)
 {
@@ -107,9 +118,9 @@ void report_layout_leases(struct report_layout *layout, const struct report_acti
     for (size_t slot = 0; slot < activity->lease_count; slot++) {
         rows[slot] = NO_ROW;
     }
-    for (int pass = 0; pass < 2; pass++) {
+    for (enum rank rank = RANK_NAMED; rank <= RANK_OTHER; rank++) {
         for (size_t slot = activity->lease_count; slot-- > 0;) {
-            if (report_lease_is_early(&activity->leases[slot]) != (pass == 0)) {
+            if (rank_of(&activity->leases[slot]) != rank) {
                 continue;
             }
             rows[slot] = free_row(layout, activity, rows, slot, is_compact ? COMPACT_ROWS : ROWS);

@@ -3,6 +3,7 @@
 #include "reports/activity/plot.h"
 
 #include <math.h>
+#include <stdlib.h>
 
 static json_int_t nanoseconds(double time_s)
 {
@@ -17,12 +18,17 @@ static json_t *shape_row(const struct report_shape *shape)
                      shape->text);
 }
 
-json_t *report_activity_for_page(const char *encoded)
+json_t *report_activity_for_page(const char *encoded, int64_t named_lease)
 {
     struct report_activity *activity = report_activity_read(encoded);
     if (!activity) {
         return json_null();
     }
+    for (size_t slot = 0; slot < activity->lease_count; slot++) {
+        activity->leases[slot].is_named =
+            strtoull(activity->leases[slot].id, NULL, 16) == (uint64_t)named_lease;
+    }
+
     struct report_axes axes = {0};
     struct report_layout layout;
     report_axes_include(&axes, activity);

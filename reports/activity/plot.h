@@ -14,7 +14,7 @@ void report_activity_svg(const struct report_activity *activity, const struct re
 /* A file of its own, with the run's name, verdict, replay line and data. */
 void report_activity_file(const struct report_run *run, FILE *out);
 /* The compact layout for reports/page/activity.js; JSON null if the run has no activity. */
-json_t *report_activity_for_page(const char *encoded);
+json_t *report_activity_for_page(const char *encoded, int64_t named_lease);
 
 extern const unsigned char report_activity_style[];
 extern const size_t report_activity_style_size;

@@ -7,6 +7,7 @@ faultline_sources(reports
         db_conflicts.c
         db_costs.c
         db_coverage.c
+        db_diagnosis.c
         db_earlier.c
         db_figures.c
         db_file.c

@@ -6,6 +6,7 @@
 
 #include "reports/db/db_checkers.h"
 #include "reports/db/db_coverage.h"
+#include "reports/db/db_diagnosis.h"
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
 #include "reports/report.h"
@@ -14,6 +15,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/timeline/script/print.h"
+#include "sim/campaign/timeline/why.h"
 #include "sim/campaign/workers/pool.h"
 
 #include <assert.h>
@@ -34,6 +36,7 @@ static const char *const statements[DB_STATEMENTS] = {
     [DB_PUT_SOMETIMES] = "INSERT OR REPLACE INTO sometimes VALUES(?,?,?,?,?)",
     [DB_PUT_EVENT] = "INSERT OR REPLACE INTO event VALUES(?,?,?,?,?,?,?,?)",
     [DB_PUT_SCRIPT_ROW] = "INSERT OR REPLACE INTO script_row VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?)",
+    [DB_PUT_DIAGNOSIS] = "INSERT OR REPLACE INTO diagnosis VALUES(?,?,?)",
     [DB_PUT_DRAWN] = "INSERT OR REPLACE INTO drawn VALUES(?,?,?,?,?)",
     [DB_PUT_INPUTS] = "INSERT OR REPLACE INTO inputs VALUES(?,?,?)",
     [DB_PUT_MARKS] = "INSERT OR REPLACE INTO marks VALUES(?,?,?)",
@@ -425,8 +428,9 @@ static void put_rows(struct report_db *db, sqlite3_int64 id, const struct campai
     sqlite3_stmt *event = db->statements[DB_PUT_EVENT];
     sqlite3_stmt *script_row = db->statements[DB_PUT_SCRIPT_ROW];
     bool is_view = campaign_rows_are_view(failure->events, failure->event_count);
+    size_t row_count = campaign_why_start(failure->events, failure->event_count);
     size_t event_count = 0;
-    for (size_t place = 0; place < failure->event_count; place++) {
+    for (size_t place = 0; place < row_count; place++) {
         const struct campaign_event *row = &failure->events[place];
         if (row->kind != CAMPAIGN_ROW_STATEMENT) {
             bind_row(event, id, failure->seed, event_count++, row);
@@ -453,5 +457,9 @@ void report_db_put_events(struct report_db *db, const struct campaign_tally *tal
         put_word(db, DB_PUT_STACKS, id, failure->seed, failure->stacks);
         put_word(db, DB_PUT_DIAGRAM, id, failure->seed, failure->diagram);
         put_rows(db, id, failure);
+
+        char *diagnosis = report_db_diagnosis_encode(failure);
+        put_word(db, DB_PUT_DIAGNOSIS, id, failure->seed, diagnosis);
+        free(diagnosis);
     }
 }

@@ -35,6 +35,7 @@ static const char superseding[] =
                 "DELETE FROM main.sometimes WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.event WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.script_row WHERE (scenario, seed) IN superseded;"
+                "DELETE FROM main.diagnosis WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.drawn WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.inputs WHERE (scenario, seed) IN superseded;"
                 "DELETE FROM main.marks WHERE (scenario, seed) IN superseded;"
@@ -92,6 +93,8 @@ static const struct {
      "INSERT OR IGNORE INTO script_row SELECT new, seed, place, time_ns, number, machine, member,"
      " text, kind, line, depth, is_marked, is_restated FROM other.script_row"
      " JOIN same ON scenario = old;"},
+    {"diagnosis", "INSERT OR IGNORE INTO diagnosis SELECT new, seed, json FROM other.diagnosis"
+                  " JOIN same ON scenario = old;"},
     {"stacks",
      "INSERT OR IGNORE INTO stacks SELECT new, seed, text FROM other.stacks JOIN same ON scenario = old;"},
     {"diagram",
@@ -131,6 +134,7 @@ static const char settling[] =
     " LEFT JOIN finding USING(scenario, seed) WHERE verdict = 1"
     " GROUP BY scenario, signature(judge, sentence, json));"
     "DELETE FROM script_row WHERE (scenario, seed) NOT IN (SELECT scenario, seed FROM event);"
+    "DELETE FROM diagnosis WHERE (scenario, seed) NOT IN (SELECT scenario, seed FROM event);"
     "CREATE TEMP TABLE whole AS SELECT campaign, shards, min(id) AS old, substr(campaign, 1, 16) || ' 1/1' "
     "AS new"
     " FROM part GROUP BY campaign, shards HAVING count(*) = shards AND min(state = 'done') AND"

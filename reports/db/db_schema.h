@@ -57,6 +57,8 @@ static const char report_db_more_tables[] =
     "CREATE TABLE IF NOT EXISTS script_row(scenario INTEGER, seed INTEGER, place INTEGER, time_ns INTEGER,"
     " number INTEGER, machine INTEGER, member TEXT, text TEXT, kind INTEGER, line INTEGER, depth INTEGER,"
     " is_marked INTEGER, is_restated INTEGER, PRIMARY KEY(scenario, seed, place)) WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS diagnosis(scenario INTEGER, seed INTEGER, json TEXT,"
+    " PRIMARY KEY(scenario, seed));"
     "CREATE TABLE IF NOT EXISTS diagram(scenario INTEGER, seed INTEGER, json TEXT, PRIMARY KEY(scenario, "
     "seed));"
     "CREATE TABLE IF NOT EXISTS activity(scenario INTEGER, seed INTEGER, json TEXT, PRIMARY KEY(scenario, "

@@ -18,6 +18,7 @@ enum report_db_statement {
     DB_PUT_SOMETIMES,
     DB_PUT_EVENT,
     DB_PUT_SCRIPT_ROW,
+    DB_PUT_DIAGNOSIS,
     DB_PUT_DRAWN,
     DB_PUT_INPUTS,
     DB_PUT_MARKS,

@@ -18,6 +18,7 @@
 #include "reports/trend.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/heading.h"
 #include "sim/campaign/modes/figures.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/text.h"
@@ -119,9 +120,11 @@ static void write_wall(const struct campaign *campaign, FILE *out)
 /* Results files of earlier versions do not name the system. */
 static void write_system(const struct campaign *campaign, const char *lead, FILE *out)
 {
-    if (campaign_system(campaign)[0] != '\0') {
+    char heading[CAMPAIGN_HEADING_BYTES];
+    campaign_heading_of_all(campaign, heading);
+    if (heading[0] != '\0') {
         fputs(lead, out);
-        report_text_escape(out, campaign_system(campaign));
+        report_text_escape(out, heading);
     }
 }
 

@@ -12,6 +12,7 @@
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/script/print.h"
+#include "sim/campaign/timeline/why.h"
 #include "sim/campaign/verdicts/reasons.h"
 
 #include <inttypes.h>
@@ -36,7 +37,23 @@ static const char *class_of(const struct campaign_failure *failure, const json_t
     return "statement";
 }
 
-/* One row per event; the last row is the cluster's state. */
+static void write_reasons(const struct campaign_failure *failure, FILE *out)
+{
+    size_t start = campaign_why_start(failure->events, failure->event_count);
+    if (start == failure->event_count) {
+        return;
+    }
+
+    fputs("<ol class=\"why\" aria-label=\"why it failed\">\n", out);
+    for (size_t slot = start; slot < failure->event_count; slot++) {
+        fprintf(out, "<li>%*s", 2 * failure->events[slot].depth, "");
+        report_text_escape(out, failure->events[slot].text);
+        fputs("</li>\n", out);
+    }
+    fputs("</ol>\n", out);
+}
+
+/* One row per event, and then the diagnosis. */
 static void write_timeline(const struct campaign_failure *failure, FILE *out)
 {
     uint32_t digits = campaign_events_digits(failure->events, failure->event_count);
@@ -45,7 +62,7 @@ static void write_timeline(const struct campaign_failure *failure, FILE *out)
     fputs("<ol class=\"story\" aria-label=\"failure timeline\">\n", out);
     for (size_t i = 0; i < failure->event_count; i++) {
         const struct campaign_event *event = &failure->events[i];
-        if (event->is_restated) {
+        if (event->is_restated || event->kind == CAMPAIGN_ROW_REASON) {
             continue;
         }
 
@@ -55,7 +72,7 @@ static void write_timeline(const struct campaign_failure *failure, FILE *out)
                 class_of(failure, marks, i), is_view && event->is_marked ? " marked" : "",
                 (int)(strlen(when) - 10 + digits), when);
         if (campaign_row_is_event(event)) {
-            report_text_escape(out, event->member);
+            report_text_escape(out, campaign_row_name(event));
         } else if (event->line != 0) {
             fprintf(out, "line %" PRIu32, event->line);
         }
@@ -65,6 +82,7 @@ static void write_timeline(const struct campaign_failure *failure, FILE *out)
     }
     fputs("</ol>\n", out);
     json_decref(marks);
+    write_reasons(failure, out);
 }
 
 static bool has_checker(const struct campaign_failure *failure)

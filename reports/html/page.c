@@ -22,12 +22,14 @@
 #include "reports/origin.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/campaign/heading.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/trail_rows.h"
+#include "sim/check/finding/finding.h"
 #include "sim/script/run/account.h"
 #include "sim/trace/details.h"
 #include "sim/trace/event_text.h"
@@ -309,6 +311,7 @@ static json_t *failure(const struct report_run *run)
     json_object_set_new(one, "lead", json_string(report_run_lead(run)));
     json_object_set_new(one, "sentence", own_text(report_run_sentence(run)));
     json_object_set_new(one, "is_hazard", json_boolean(run->failure->kind == CAMPAIGN_SHOWN));
+    json_object_set_new(one, "why", report_json_reasons(run->failure->events, run->failure->event_count));
     if (has_judge) {
         json_object_set_new(one, "promise", json_string(check_info(run->failure->judge)->promise));
         json_object_set_new(one, "time", json_integer((json_int_t)run->failure->time_ns));
@@ -330,12 +333,12 @@ static json_t *story(const struct campaign_failure *failure)
     json_t *all = json_array();
     for (size_t i = 0; i < failure->event_count; i++) {
         const struct campaign_event *event = &failure->events[i];
-        if (event->kind == CAMPAIGN_ROW_STATEMENT) {
+        if (event->kind == CAMPAIGN_ROW_STATEMENT || event->kind == CAMPAIGN_ROW_REASON) {
             continue;
         }
-        json_array_append_new(all, json_pack("[I,I,s,o,b]", (json_int_t)event->time_ns, (json_int_t)event->number,
+        json_array_append_new(all, json_pack("[I,I,s,o,b,b]", (json_int_t)event->time_ns, (json_int_t)event->number,
                                              event->member, own_text(report_text_clean(event->text)),
-                                             campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE));
+                                             campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE, event->is_marked));
     }
     return all;
 }
@@ -408,6 +411,47 @@ static json_t *shades(const struct report_page *page)
     return all;
 }
 
+/* "etcd 3.5.30", and the quorums if the run has declared any. */
+static json_t *system_of(const struct script_account *account)
+{
+    if (!account) {
+        return json_null();
+    }
+
+    char text[CAMPAIGN_HEADING_BYTES];
+    campaign_heading(account->system, account->quorums, text);
+    return report_json_text(text);
+}
+
+static json_t *client_names(const struct script_account *account)
+{
+    json_t *names = json_object();
+    for (uint32_t slot = 0; account && slot < account->client_names.count; slot++) {
+        char number[CAMPAIGN_NAME_MAX];
+        campaign_names_machine(account->client_names.items[slot].machine, number);
+        json_object_set_new(names, number, report_json_text(account->client_names.items[slot].text));
+    }
+    return names;
+}
+
+/* The lease that the finding is about, or 0. */
+static int64_t named_lease(const struct report_run *run)
+{
+    const struct check_finding *finding = run->failure ? run->failure->finding : NULL;
+    const struct check_operand *operand = finding ? check_finding_operand(finding, "lease") : NULL;
+    if (operand) {
+        return operand->number;
+    }
+
+    const struct script_account *account = finding ? run->outcome->account : NULL;
+    for (uint32_t slot = 0; account && slot < account->diagnosis.count; slot++) {
+        if (account->diagnosis.reasons[slot].lease != 0) {
+            return account->diagnosis.reasons[slot].lease;
+        }
+    }
+    return 0;
+}
+
 static json_t *about(const struct report_page *page)
 {
     const struct report_run *run = page->run;
@@ -421,6 +465,8 @@ static json_t *about(const struct report_page *page)
     json_object_set_new(all, "scenario", own_text(report_text_clean(run->scenario->name)));
     json_object_set_new(all, "file", own_text(report_text_clean(run->scenario->file)));
     json_object_set_new(all, "line", json_integer(run->scenario->line));
+    json_object_set_new(all, "system", system_of(run->outcome->account));
+    json_object_set_new(all, "client_names", client_names(run->outcome->account));
     json_object_set_new(all, "seed", json_string(seed));
     json_object_set_new(all, "replay", own_text(report_run_replay(run)));
     json_object_set_new(all, "failure", failure(run));
@@ -435,7 +481,8 @@ static json_t *about(const struct report_page *page)
     }
     json_object_set_new(all, "impairments", shades(page));
     json_object_set_new(all, "fault_events", report_fault_marks(run->outcome->activity));
-    json_object_set_new(all, "activity", report_activity_for_page(run->outcome->activity));
+    json_object_set_new(all, "activity", report_activity_for_page(run->outcome->activity, named_lease(run)));
+    json_object_set_new(all, "is_about_lease", json_boolean(named_lease(run) != 0));
     json_object_set_new(all, "explanation", run->explanation ? report_explanation_object(run) : json_null());
     json_object_set_new(all, "parted", parted(run->parted));
     json_object_set_new(all, "end", json_integer((json_int_t)run->outcome->time_ns));

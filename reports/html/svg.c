@@ -99,7 +99,7 @@ static const char *name_of(const struct campaign_failure *failure, uint32_t mach
     const char *name = "";
     for (size_t i = 0; i < failure->event_count; i++) {
         if (failure->events[i].machine == machine && failure->events[i].kind != CAMPAIGN_ROW_STATEMENT) {
-            name = failure->events[i].member;
+            name = campaign_row_name(&failure->events[i]);
         }
     }
     return name;

@@ -123,7 +123,12 @@ function machineName(machine) {
   if (machine > about.machines_max) {
     return serviceNames.get(machine) ?? `a${machine - about.machines_max}`;
   }
-  return machine > about.members_max ? `c${machine - about.members_max}` : `m${machine}`;
+  return machine > about.members_max ? shownNames(`c${machine - about.members_max}`)[0] : `m${machine}`;
+}
+
+/* A row has the numbers of its clients, and the page calls them as the script does. */
+function shownNames(member) {
+  return member.split(" ").map((name) => Object.hasOwn(about.client_names ?? {}, name) ? about.client_names[name] : name);
 }
 
 /* Seconds with so many decimals, truncated as on the console. */

@@ -206,8 +206,8 @@ readPalette();
 sayVerdict();
 addFilters();
 if (about.activity) {
-  /* A timeline needs the room, but only the plot shows which application held a lock. */
-  const isPlotted = !about.story || [...leadingLanes].some((lane) => lane.isApp);
+  /* A timeline needs the room, but only the plot shows a lease's life, or which application held a lock. */
+  const isPlotted = !about.story || Boolean(about.is_about_lease) || [...leadingLanes].some((lane) => lane.isApp);
   showActivity(isPlotted);
   addChip(element("marks"), "plot", null, isPlotted, showActivity);
 }

@@ -21,7 +21,8 @@ function child(parent, tag, text, className) {
 function sayVerdict() {
   const failure = about.failure;
   element("scenario").textContent = about.scenario;
-  element("which").textContent = `${about.file}:${about.line} · seed ${about.seed} · ${timeText(about.end, 3)} · ` +
+  const system = about.system ? ` · ${about.system}` : ""; /* Diagrams that an earlier release stored have none. */
+  element("which").textContent = `${about.file}:${about.line}${system} · seed ${about.seed} · ${timeText(about.end, 3)} · ` +
     `${about.events.toLocaleString("en")} events`;
   const verdict = element("verdict");
   verdict.textContent = !failure ? "held" : failure.time === undefined ? failure.lead
@@ -39,6 +40,10 @@ function sayVerdict() {
     element("sentence").textContent = failure.sentence;
     element("promise").textContent = failure.time === undefined ? ""
       : `property: ${failure.promise} · violated at ${timeText(failure.time)}`;
+    for (const reason of failure.why ?? []) {
+      child(element("why"), "li", "  ".repeat(reason.depth) + reason.text);
+      element("why").hidden = false;
+    }
     if (failure.anomaly) {
       const drawing = new DOMParser().parseFromString(failure.anomaly, "image/svg+xml").documentElement;
       element("anomaly").hidden = false;
@@ -223,7 +228,7 @@ function fillOther(list) {
   for (const [time, member, text] of about.parted.rows) {
     const row = child(list, "li", "");
     child(row, "span", secondsText(time, 6), "when");
-    child(row, "span", member);
+    child(row, "span", shownNames(member).join(" "));
     child(row, "span", text);
   }
 }

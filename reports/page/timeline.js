@@ -6,22 +6,23 @@ const BADGE_FONT = "600 10.5px system-ui, sans-serif";
 const CAPTION_FONT = "11px system-ui, sans-serif";
 const CAPTION_MIN = 56; /* Pixels; a shorter caption would say nothing. */
 
-/* The last row is the cluster's state and no event. Diagrams in older results files do not mark it. */
+/* The last row may say what the others omit, and is then no event. Diagrams in older results files do not mark it. */
 function isStateRow([, , member, text, isState]) {
   return isState ?? (member === "world" && text.startsWith("now "));
 }
 
 /* A row of several machines names them all. */
 const timelineRows = (about.story ?? []).filter((row) => !isStateRow(row))
-  .map(([time, number, member, text], place) => {
+  .map(([time, number, member, text, , isMarked], place) => {
     const source = text.match(/ ← .*, from (m\d+)/)?.[1];
-    return { time, number, text, place: place + 1, names: member.split(" "), source, caption: captionOf(text, source) };
+    return { time, number, text, place: place + 1, names: shownNames(member), source, caption: captionOf(text, source),
+      isWrong: Boolean(isMarked) };
   });
 for (const [client, time] of about.wrong_replies ?? []) {
   const own = timelineRows.filter((one) => one.time >= time && one.names[0] === machineName(client));
   const row = own.findLast((one) => one.time === own[0].time);
   if (row) {
-    row.isWrong = true;
+    row.isWrong = row.isExposing = true;
   }
 }
 let badges = []; /* As last drawn. */
@@ -110,7 +111,7 @@ function placeCaptions(own) {
   context.font = CAPTION_FONT;
   own.forEach((badge, place) => {
     const next = own[place + 1];
-    const isYielding = next?.row.isWrong && next.x - badge.x < 2 * CAPTION_MIN + context.measureText(next.row.caption).width;
+    const isYielding = next?.row.isExposing && next.x - badge.x < 2 * CAPTION_MIN + context.measureText(next.row.caption).width;
     const right = (own[place + 1] ? own[place + 1].x - BADGE : size.width) - badge.x - BADGE - 10;
     const left = badge.x - BADGE - free - 10;
     const isRight = !isYielding && right >= Math.min(left, context.measureText(badge.row.caption).width + 12);
@@ -137,7 +138,7 @@ function placeTimeline() {
   badges = byLane.flat();
   badges.forEach((badge) => claimBox(badge.x - BADGE, badge.y - BADGE, 2 * BADGE, 2 * BADGE));
   byLane.forEach(placeCaptions);
-  badges.filter((badge) => badge.row.isWrong && badge.caption?.text !== badge.row.caption).forEach(placeWrongCaption);
+  badges.filter((badge) => badge.row.isExposing && badge.caption?.text !== badge.row.caption).forEach(placeWrongCaption);
 }
 
 function drawCaption({ caption, row, y: middle }) {

@@ -26,6 +26,7 @@ faultline_sources(sim
         finding_json.c
         finding_list.c
         findings.c
+        heading.c
         known.c
         limits.c
         lock_table.c
@@ -82,13 +83,13 @@ faultline_sources(sim
         timeline/own_events.c
         timeline/causes.c
         timeline/cited_restart.c
+        timeline/client_names.c
         timeline/cluster_state.c
         timeline/commits.c
         timeline/holds.c
         timeline/machine_list.c
         timeline/moments.c
         timeline/relevant.c
-        timeline/removals.c
         timeline/ring.c
         timeline/row_kind.c
         timeline/script/evidence.c
@@ -100,6 +101,7 @@ faultline_sources(sim
         timeline/fact_text.c
         timeline/timeline.c
         timeline/trail_rows.c
+        timeline/why.c
         timeline/witness.c
         service_names.c
         time_left.c

@@ -7,6 +7,7 @@
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/heading.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/described.h"
@@ -98,7 +99,9 @@ static void print_pooled(struct line *line, const struct campaign *campaign, con
 
 static void print_system(FILE *out, const struct campaign *campaign)
 {
-    sim_console_fill(out, fprintf(out, "system: "), 2, campaign_system(campaign));
+    char heading[CAMPAIGN_HEADING_BYTES];
+    campaign_heading_of_all(campaign, heading);
+    sim_console_fill(out, fprintf(out, "system: "), 2, heading);
 }
 
 /* A row has the verdict, the sentence, and the figure's name and values. The name ends where the values begin,

@@ -42,6 +42,7 @@ static void put_events(struct base_buffer *buffer, const struct campaign_event *
         base_put_u8(buffer, events[i].is_marked);
         base_put_u8(buffer, events[i].is_restated);
         base_put_bytes(buffer, base_bytes_of(events[i].member));
+        base_put_bytes(buffer, base_bytes_of(events[i].name));
         base_put_bytes(buffer, base_bytes_of(events[i].text));
     }
 }
@@ -54,6 +55,14 @@ static char *get_text(struct base_reader *reader)
         memcpy(text, bytes.data, bytes.size);
     }
     return text;
+}
+
+static void get_name(struct base_reader *reader, char out[CAMPAIGN_NAME_MAX])
+{
+    char *name = get_text(reader);
+    assert(strlen(name) < CAMPAIGN_NAME_MAX);
+    memcpy(out, name, strlen(name) + 1);
+    free(name);
 }
 
 static void get_events(struct base_reader *reader, struct campaign_failure *failure)
@@ -71,10 +80,8 @@ static void get_events(struct base_reader *reader, struct campaign_failure *fail
         event->depth = base_get_u8(reader);
         event->is_marked = base_get_u8(reader) != 0;
         event->is_restated = base_get_u8(reader) != 0;
-        char *member = get_text(reader);
-        assert(strlen(member) < sizeof event->member);
-        memcpy(event->member, member, strlen(member) + 1);
-        free(member);
+        get_name(reader, event->member);
+        get_name(reader, event->name);
         event->text = get_text(reader);
     }
     assert(!reader->failed);

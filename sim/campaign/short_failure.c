@@ -5,6 +5,7 @@
 #include "sim/base/console_filter.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/failure_text.h"
+#include "sim/campaign/heading.h"
 #include "sim/campaign/next_steps.h"
 #include "sim/campaign/timeline/ring.h"
 
@@ -79,6 +80,9 @@ void campaign_short_print_failure(const struct campaign_printer *printer,
     struct campaign_steps steps = campaign_next_steps(plan, tally, failure);
 
     print_head(printer, tally, failure);
+    if (printer->is_replaying) {
+        campaign_heading_print(plan, tally->scenario, out);
+    }
     if (failure->event_count > 0) {
         campaign_events_print(failure->events, failure->event_count, failure->event_count, out);
     }

@@ -5,6 +5,7 @@
 #include "sim/campaign/counts.h"
 #include "sim/campaign/finding_list.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/heading.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/lock_table.h"
 #include "sim/campaign/modes/changes.h"
@@ -120,7 +121,9 @@ void campaign_short_print_subject(struct campaign_printer *printer,
     }
     const char *system = options->core ? options->core : sim_target_or_default(options->target)->name;
     const struct script_comparison *comparison = sim_target_or_default(options->target)->comparison;
-    fprintf(printer->out, " on %s%s%s", system, campaign_plan_is_native(options) ? " and real Linux" : "",
+    char heading[CAMPAIGN_HEADING_BYTES];
+    campaign_heading(system, campaign_shared_quorums(options, plan), heading);
+    fprintf(printer->out, " on %s%s%s", heading, campaign_plan_is_native(options) ? " and real Linux" : "",
             method_of(options, plan));
     if (comparison) {
         fprintf(printer->out, "; the base is %s", comparison->targets[SCRIPT_BASE]->name);

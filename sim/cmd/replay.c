@@ -10,6 +10,7 @@
 #include "sim/base/file_guard.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
+#include "sim/campaign/heading.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
@@ -192,6 +193,9 @@ static void print_head(const struct replay *replay, const struct campaign_unit *
 {
     fprintf(replay->printer.out, "scenario \"%s\", seed %" PRIu64 "\n", unit->scenario->name,
             replay->plan.options.seed_first);
+    if (replay->printer.is_short) {
+        campaign_heading_print(&replay->plan.options, unit->scenario, replay->printer.out);
+    }
 }
 
 static struct overview run_printing_events(struct replay *replay, const struct campaign_unit *unit,

@@ -840,6 +840,18 @@ bool sim_disk_is_busy(const struct sim_disk *disk)
     return disk->devices[SIM_DISK_DATA].count > 0 || disk->devices[SIM_DISK_LOG].count > 0;
 }
 
+uint64_t sim_disk_waiting_since(const struct sim_disk *disk)
+{
+    uint64_t since_ns = UINT64_MAX;
+    for (uint32_t part = 0; part < SIM_DISK_PART_COUNT; part++) {
+        const struct disk_device *device = &disk->devices[part];
+        if (device->count > 0 && device->operations[device->head].asked_ns < since_ns) {
+            since_ns = device->operations[device->head].asked_ns;
+        }
+    }
+    return since_ns;
+}
+
 const char *sim_disk_name(const struct sim_disk *disk, disk_file file)
 {
     for (uint32_t i = 0; i < disk->name_count; i++) {

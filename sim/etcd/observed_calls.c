@@ -16,6 +16,7 @@
 #include "sim/etcd/codec.h"
 #include "sim/etcd/protobuf.h"
 #include "sim/server/protocols/grpc.h"
+#include "sim/trace/listener.h"
 #include "sim/world/activity/activity.h"
 #include "sim/world/ending/evidence/served.h"
 
@@ -55,6 +56,9 @@ struct etcd_observed_request *etcd_observed_send(struct etcd_observed_call *call
     sim_served_sent(world, call->latest.client, call->latest.access);
     sim_activity_sent(world, observer->client, request);
     server_saw_request(observer->flow->other->node, request);
+    if (world->recorder.listener) {
+        world->recorder.listener->observed(world->recorder.listener->context, request);
+    }
     if (world->recorder.observed) {
         world->recorder.observed(world->recorder.observed_context, world->now_ns, request);
     }

@@ -4,6 +4,7 @@
 #include "sim/base/nearest.h"
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/condition.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/script.h"
 #include "sim/script/strict/mistakes.h"
@@ -134,6 +135,10 @@ static int look_up(lua_State *lua, int status, lua_KContext context)
     }
     if (type != LUA_TNIL && !sim_target_can(script_target(lua), SIM_CAN_MODEL)) {
         script_need_method(lua, class->name, lua_tostring(lua, 2));
+    }
+    const struct script_run *run = script_state_of(lua)->run;
+    if (type != LUA_TNIL && run && run->lines) {
+        script_line_log_access(run->lines, class, object, lua_tostring(lua, 2));
     }
     if (type == LUA_TFUNCTION) {
         return 1;

@@ -473,6 +473,22 @@ static struct script_place place_in_main_file(lua_State *lua)
     return place;
 }
 
+/* Only a run evaluates the options, so this reads them raw. */
+static const char *read_quorums(lua_State *lua, struct base_arena *arena)
+{
+    int top = lua_gettop(lua);
+    const char *quorums = NULL;
+    (void)lua_pushstring(lua, "cluster");
+    if (lua_rawget(lua, 2) == LUA_TTABLE) {
+        (void)lua_pushstring(lua, "quorums");
+        if (lua_rawget(lua, -2) == LUA_TSTRING) {
+            quorums = script_keep(arena, lua_tostring(lua, -1));
+        }
+    }
+    lua_settop(lua, top);
+    return quorums;
+}
+
 void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena *arena,
                           struct script_scenario *out)
 {
@@ -498,6 +514,7 @@ void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena 
         script_path_error(lua, &path, "found no run, expected run = function(c) … end");
     }
     lua_pop(lua, 1);
+    out->quorums = read_quorums(lua, arena);
     out->is_strict = reading.is_strict;
     out->first_seed = script_regression_of(lua)->seed;
     out->intents = script_read_intents(lua, &path);

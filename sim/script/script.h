@@ -139,6 +139,7 @@ struct script_scenario {
     bool has_time_figure;        /* Then its runs keep their activity, which has the faults to shade. */
     struct script_diagnosis cluster_diagnosis;
     uint64_t first_seed; /* Of a plain run; 0 stands for 1. */
+    const char *quorums; /* Its option `cluster.quorums`, if that is written as a text; else NULL. */
 };
 
 /* The seed that determines a run until c:end_boot(). */

@@ -213,6 +213,7 @@ struct sim_target *server_open(const struct server_products *products, const str
     server->target = (struct sim_target){
         .name = server->name,
         .identity = server->binaries.identity,
+        .has_own_arguments = server->options.arguments[0] != '\0',
         .context = server,
         .begin_run = begin_run,
         .preemption = &server->preemption,

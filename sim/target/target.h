@@ -174,6 +174,7 @@ struct sim_target {
                      uint64_t *inode);
     const char *quorums; /* A driver's declaration, which is the default of that cluster option; or NULL. */
     const char *given_quorums; /* The user's --quorums, which replaces every other; or NULL. */
+    bool has_own_arguments;    /* The user's --server-args may override the options of its members. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/trace/details.h"
 
+#include "sim/trace/listener.h"
+
 #include <assert.h>
 
 void sim_details_ask(struct sim_sink *sink, struct sim_trail *trail)
@@ -17,6 +19,9 @@ void sim_details_record(const struct sim_recorder *recorder, struct sim_event ev
     assert(sim_event_is_detail(event.kind) || (event.kind == SIM_EVENT_ROLE && recorder->has_detailed_roles));
 
     event.number = recorder->count;
+    if (recorder->listener) {
+        recorder->listener->detail(recorder->listener->context, &event);
+    }
     recorder->detail_sink->event(recorder->detail_sink->context, &event);
 }
 

@@ -62,6 +62,7 @@ struct sim_event {
     struct base_bytes text; /* Borrowed for the call. */
 };
 
+struct sim_listener;
 struct sim_recorder;
 struct raft_conf_state;
 struct raft_message;
@@ -112,7 +113,8 @@ enum sim_cause_kind {
     SIM_CAUSE_NONE,     /* The event has happened while the script was waiting. */
     SIM_CAUSE_DIRECT,   /* A statement has called the function that caused it. */
     SIM_CAUSE_INDIRECT, /* A module or a built-in function has called that function for the script. */
-    SIM_CAUSE_WORKLOAD  /* A load has caused it, or a task that a module has spawned. */
+    SIM_CAUSE_WORKLOAD, /* A load has caused it, or a task that a module has spawned. */
+    SIM_CAUSE_LOCK      /* It is one of the requests of cli:lock or cli:unlock. */
 };
 
 /* What in the script has caused the event that sinks are taking. A reply has the cause of its request. */
@@ -120,6 +122,7 @@ struct sim_cause {
     enum sim_cause_kind kind;
     uint32_t step; /* See sim/script/lines/lines.h; 0 if unknown. */
     uint32_t line; /* The line of the step, or else the line in which the script is waiting; 0 if unknown. */
+    bool is_requested; /* The event is a member's proposal of a revocation that a client has asked for. */
 };
 
 struct sim_recorder {
@@ -157,6 +160,7 @@ struct sim_recorder {
     const void *detail;
     bool has_detailed_roles;
     struct sim_cause cause; /* Stale for a detail. */
+    const struct sim_listener *listener; /* Internal: see sim/trace/listener.h. */
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);

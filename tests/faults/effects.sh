@@ -19,10 +19,11 @@ runs 2 'a table of options' 'c:inject("hold")'
 runs 2 'found "fast"' 'c:inject("slow", { on = c[1], factor = "fast" })'
 runs 2 'c:inject: type' 'c:inject("drop", { type = {} })'
 
-# degrades USUAL WORSE BETTER: of two links with these options, the timeline calls only the first degraded.
+# degrades USUAL WORSE BETTER: of two links with these options, the diagnosis calls only the first degraded.
 degrades() {
-    runs 1 'from m1 to m2 is degraded' "c:link(c[1], c[2], { $2 }) c:link(c[3], c[1], { $3 }) sleep(1) expect(false)" "network = { $1 },"
-    lacks 'now .*from m3'
+    runs 1 'from m1 to m2 is degraded' "c:await_healthy() c:link(c[1], c[2], { $2 }) c:link(c[3], c[1], { $3 })
+        expect(c:leader() == nil)" "network = { $1 },"
+    lacks 'from m3 to m1'
 }
 
 test_case "a link is degraded only if it is worse than usual"

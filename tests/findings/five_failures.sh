@@ -9,20 +9,27 @@ gives 0 'bootstrap.lua, follower.lua' init --example failures
 
 test_case "a bootstrap without a wipe names the clusters"
 sed '/member:wipe/d' bootstrap.lua >unwiped.lua
-gives 1 'now there is no leader; the members have 3 different cluster ids (m1, m2, m3)$' run unwiped.lua --seed 1
+gives 1 '^why: no quorum, .* 1 of 3 voters is available' run unwiped.lua --seed 1
+has 'm1 has another cluster id than m2$'
+has 'm1 has another cluster id than m3$'
+has 'm2 was started with the token "typo" at line 4$'
+has 'm2 kept the cluster id in its data when it was started with the token "second" at line 12$'
 
 test_case "one wrong token leaves a member out"
 sed 's/, \[3\] = { token = "other" }//' bootstrap.lua >typo.lua
-gives 1 'the members have 2 different cluster ids (m1 m3, m2)$' run typo.lua --seed 1
+gives 1 'm3 has led term 2 since .*, and 2 of 3 voters are available to it$' run typo.lua --seed 1
+has 'm3 has another cluster id than m2$'
+lacks 'm3 has another cluster id than m1'
 
-test_case "the ids of the first attempt are forgotten after the wipe"
+test_case "after the wipe, the ids of the first attempt explain only its own time"
 sed 's/get("color") == nil/get("color") == "blue"/' bootstrap.lua >wiped.lua
-gives 1 'now m. leads term' run wiped.lua --seed 1
-lacks 'cluster ids'
+gives 1 '^why: m. found no key "color"$' run wiped.lua --seed 1
+has 'm1 had no quorum at 5.000s'
+lacks 'has no quorum\|"second" at line'
 
 test_case "a failed request is not described as a value of the wrong type"
 sed '/follower:restart/d' follower.lua >down.lua
-gives 1 ':get("color") = false, "timeout", c = ' run down.lua --seed 1
+gives 1 ':get("color") = false, "timeout", follower = ' run down.lua --seed 1
 
 test_case "shrink does not turn a timeout into a wrong value"
 sed '/follower:restart/d; /^  c:await_leader()$/d' majority.lua >stuck.lua

@@ -98,12 +98,21 @@ class Cases(Base):
         self.check_gap(self.call(0, *words, "--seed", 1))
 
 
+# These newer faults take the rows of a selection, so that its last row has to name those that are still in effect.
+CROWD = "for i = 1, 24 do local k = c:client() k:pause() sleep(0.001) if i <= 12 then k:resume() end end"
+
+
+def omitted_faults(failure):
+    labels = re.findall(r"since [\d.]+s, ([^;]*)", failure["events"][-1]["what"])
+    return [label for label in labels if not re.fullmatch(r"c\d\d is paused", label)]
+
+
 class State(Base):
-    def test_each_lasting_kind_is_in_the_last_row_until_it_ends(self):
+    def test_each_lasting_kind_is_named_until_it_ends(self):
         kinds = {
             "m:crash()": ("m1 is down", "m:restart()"),
             "m:power_off()": ("m1 has no power", "m:restart()"),
-            "m:stop() sleep(2)": ("m1 is down; m1 was told to stop", "m:restart()"),
+            "m:stop() sleep(2)": ("m1 was told to stop", "m:restart()"),
             "m:pause()": ("m1 is paused", "m:resume()"),
             "cli:pause()": ("c2 is paused", "cli:resume()"),
             "m:slow(3) m:slow(2)": ("m1 is slow (CPU 2x)", "m:slow(1)"),
@@ -123,25 +132,29 @@ class State(Base):
             "c:link(1, 2, { mtu = 900 })": ("traffic from m1 to m2 loses large packets", "c:link(1, 2, { mtu = 1500 })"),
             "m:disk { stall = 1 }": ("the disk of m1 stalls", "sleep(1)"),
             "m:disk { sync = 0.5 }": ("the disk of m1 is slow (sync 500 ms)", "m:disk { sync = 0 }"),
-            "m:disk { error = { read = 0.5 } }": ("the disk of m1 returns errors (reads 50%)", "m:disk { error = { read = 0 } }"),
-            "m:disk { full = 1e9 }": ("the disk of m1 has little space", "m:disk { full = 0 }"),
-            "m:disk { misdirect = 0.001 }": ("the disk of m1 misdirects writes (0.1%)", "m:disk { misdirect = 0 }"),
-            "m:disk { lie = true }": ("the disk of m1 ignores syncs", "m:disk { lie = false }"),
         }
         bodies = {}
         for number, (call, (_, repair)) in enumerate(kinds.items()):
             start = f"c:await_healthy() local m, cli = c[1], c:client() {call} sleep(0.01)"
-            bodies |= {f"open {number}": start, f"ended {number}": f"{start} {repair} sleep(0.01)"}
-        failures = self.failures(self.write(bodies), "--seed", 1)
+            bodies |= {f"open {number}": f"{start} {CROWD}", f"ended {number}": f"{start} {repair} sleep(0.01) {CROWD}"}
+        failures = self.failures(self.write(bodies, "tags = { 'swarm' },"), "--seed", 1)
         for number, (call, (words, _)) in enumerate(kinds.items()):
             with self.subTest(call):
-                self.assertEqual([words], failures[f"open {number}"]["events"][-1]["what"].split("; ", 1)[1:])
-                self.assertNotIn(";", failures[f"ended {number}"]["events"][-1]["what"])
+                self.assertEqual([words], omitted_faults(failures[f"open {number}"]))
+                self.assertEqual([], omitted_faults(failures[f"ended {number}"]))
+
+    def test_a_fault_that_may_damage_data_keeps_its_row(self):
+        kinds = {"error = { read = 0.5 }": "50 %", "full = 1e9": "is limited to", "misdirect = 0.001": "misdirect",
+                 "lie = true": "ignoring syncs"}
+        bodies = {setting: f"c:await_healthy() c[1]:disk {{ {setting} }} sleep(0.01) {CROWD}" for setting in kinds}
+        for setting, failure in self.failures(self.write(bodies, "tags = { 'swarm' },"), "--seed", 1).items():
+            self.assertRegex("\n".join(row["what"] for row in failure["events"] if row["member"] == "m1"), kinds[setting])
 
     def test_a_full_record_claims_nothing(self):
         body = "for _ = 1, 2100 do c:cut(1, 2) sleep(0.001) c:heal() end c[3]:crash() c:cut(2, 1)"
         rows = self.rows(self.write({"s": body}), "--seed", 1)
-        self.assertRegex(rows[-1], "; m3 is down; the faults in effect are unknown")
+        self.assertRegex(rows[-1], "the faults in effect are unknown")
+        self.assertIn("m3 crashes", rows)
         self.assertIn("world cut m2 to m1", rows)
 
 
@@ -210,12 +223,21 @@ def facts_of(clause):
         return {("cut", *link) for a, b in pairs for link in [(a, b), (b, a)]}
     if "cannot reach" in clause or clause.endswith("is held"):
         return {("held" if clause.endswith("held") else "cut", *link) for link in pairs}
-    if " leads " in clause or clause == "there is no leader":
-        return {("leads", *leader) for leader in re.findall(r"(m\d) leads term (\d+)", clause)}
     if slow := re.search(r"slow \(CPU (\d)x\)$", clause):
         return {("slow", member, slow[1]) for member in sides[0]}
     kind = {"down": "down", "power": "down", "paused": "paused"}[clause.split()[-1]]
     return {(kind, member) for member in sides[0]}
+
+
+def facts_begun_by(row):
+    """The lasting faults that a row shows. A row that gives the fault's end shows none."""
+    members, what = row["member"].split(), re.sub(r" \(\d+ times\)$", "", row["what"])
+    if re.search(r"(cut off|split from .*\d|cannot reach .*\d|is held)$", what) and not what.startswith(("healed", "also: ")):
+        return facts_of(what)
+    if slow := re.fullmatch(r"processor at (\d)\.000 times its usual cost", what):
+        return {("slow", member, slow[1]) for member in members}
+    kind = {"crashes": "down", "power off": "down", "paused": "paused"}.get(what)
+    return {(kind, member) for member in members if kind}
 
 
 class Property(Base):
@@ -251,7 +273,7 @@ class Property(Base):
         path = self.write(bodies, "cluster = { members = 4 },")
         for name, failure in self.failures(path, "--seed", 1).items():
             trace = Trace(self.call(1, "replay", path, "--scenario", name, "--seed", 1, "-v"))
-            rows = failure["events"][:-1]
+            rows = failure["events"]
             with self.subTest(body=bodies[name]):
                 shown = {(row["time_ns"], member, row["what"]) for row in rows for member in row["member"].split()}
                 faults = {(time, member, what) for time, member, kind, what in trace.events
@@ -266,20 +288,23 @@ class Property(Base):
 
     def test_each_time_and_state_of_a_selection_agrees_with_the_trace(self):
         bodies = {f"s{seed}": random_body(random.Random(seed)) for seed in range(80)}
-        path = self.write(bodies, "cluster = { members = 4 }, tags = { 'swarm' },")
-        failures = self.failures(path, "--seed", 1)
+        options = "cluster = { members = 4 }, tags = { 'swarm' },"
+        failures = self.failures(self.write(bodies, options), "--seed", 1)
         self.assertEqual(len(bodies), len(failures))
+        crowded = self.failures(self.write({name: f"{body}\n{CROWD}" for name, body in bodies.items()}, options), "--seed", 1)
+        path = self.write(bodies, options)
         end_count = 0
         for name, failure in failures.items():
             trace = Trace(self.call(1, "replay", path, "--scenario", name, "--seed", 1, "-v"))
-            *rows, last = failure["events"]
-            with self.subTest(body=bodies[name], row=last):
-                state = re.sub(r"; \d+ earlier faults? (is|are) not shown$", "", last["what"])
-                claimed = set().union(*map(facts_of, state.removeprefix("now ").split("; ")))
-                self.assertEqual(trace.state(last["time_ns"]), claimed)
+            rows = [row for row in failure["events"] if not row["what"].startswith("also: ")]
+            with self.subTest(body=bodies[name]):
+                state = {fact for fact in trace.state(failure["time_ns"]) if fact[0] != "leads"}
+                named = set().union(*map(facts_of, omitted_faults(crowded[name])))
+                self.assertLessEqual(named, state)
+                self.assertLessEqual(state - named, set().union(*map(facts_begun_by, crowded[name]["events"])))
             for row in rows:
                 with self.subTest(body=bodies[name], row=row):
-                    end_count += self.check_row(trace, row, last["time_ns"])
+                    end_count += self.check_row(trace, row, failure["time_ns"])
         self.assertGreater(end_count, 30)
 
 

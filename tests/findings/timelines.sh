@@ -26,10 +26,10 @@ has ':crash() .* -- m1 m2 m3$'
 
 test_case "both reads of a returning value appear, and its write appears once"
 is "reads" 2 "$(grep -c 'get "flipping" ← ok, "unacknowledged"' out)"
-is "writes" 1 "$(grep -c 'put "flipping" = "unacknowledged"' out)"
+is "writes" 1 "$(grep -c 'put "flipping" = "unacknowledged" ←' out)"
 
 test_case "a driver's leader has no term"
-has 'now m1 leads$'
+has 'm1 leads$'
 ! grep -w term out || fail "a term was made up"
 
 test_case "a merged results file gives the same findings"

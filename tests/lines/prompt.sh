@@ -29,7 +29,7 @@ loop
 has '^m2$'
 has '^{m1, m3}$'
 has '^c2$'
-has ' c2 put "k" = "v" ← ok'
+has ' cli put "k" = "v" ← ok'
 has '^{{create_revision = 2, key = "k", .*value = "v".*}, count = 1, '
 has '^{self = {self = {self = {self = {…}}}}}$'
 has '^2	"a\\nb"	nil$'

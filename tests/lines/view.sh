@@ -9,13 +9,14 @@ cp "$here"/cases/*.lua .
 
 # Prints the rows of a view or a timeline.
 rows() { grep -E '^[ >] +[0-9]+\.[0-9]+s ' out; }
+reasons() { sed -n '/^why: /,/^[^ ]/p' out | grep '^why: \|^ ' || :; }
 
 for case in held:0 rolling-restart:1 late-restore:1 structure:1; do
     name=${case%:*}
     test_case "$name"
     gives "${case#*:}" '^ *time line$' replay "$name.lua" --seed 1
-    [ -z "${REWRITE:-}" ] || rows >"$here/cases/$name.txt"
-    rows | diff "$here/cases/$name.txt" - || fail "the view has changed"
+    [ -z "${REWRITE:-}" ] || { rows; reasons; } >"$here/cases/$name.txt"
+    { rows; reasons; } | diff "$here/cases/$name.txt" - || fail "the view has changed"
 done
 
 test_case "the fault that mattered has a row, and so has its effect"
@@ -80,7 +81,7 @@ has 'get TTL of lease [0-9a-f]* ← ok, 4 s left'
 has 'defragment ← ok, .* from m3$'
 has 'remove a member (m1) ← '
 has 'watch "k" ← ok, from m2$'
-has 'watch 1 of c2'
+has '^why: watch "k" got no event from m2 '
 lacks 'stopped: stopped'
 
 test_case "a replay shows the script up to an error, and a run that is not judged"
@@ -100,7 +101,7 @@ test_case "the final checks have rows if they fail"
 runs 1 '^progress: ' 'c:await_healthy()
   for i = 1, 3 do c[i]:crash() c[i]:restart { election = 1*ms, heartbeat = 200*us } end'
 sed -n '/the final checks run$/,$p' out >final
-has 'now there is no leader' final
+has 'no member has won an election since .*, with an election timeout of 1 ms$' final
 
 test_case "recording the lines changes no digest"
 gives 0 held run held.lua --db held.db

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# waiting.sh PROGRAM [etcd]: a timeline shows what is still open, and what the cluster did by itself.
+# waiting.sh PROGRAM [etcd]: a failure says what is still open, and a timeline what the cluster did by itself.
 set -eu
 cases=$(cd "$(dirname "$0")/newcomer" && pwd)
 target=${2:-}
@@ -20,14 +20,14 @@ while read -r name pattern; do
     gives 1 "$pattern" run "$name.lua" --seed 1 "$@"
 done <<'ROWS'
 load 300 requests until .* ok, [0-9]* waiting
-load waiting: [0-9]* requests on m1$
-async waiting: c2 put "k" = "v" on m[123]$
-silent-watch waiting: task 1 in watch:next at line 7; c2 watch "config" on m1
-restored-watch for revision 13, but m[123] is at 3$
+load ^why: a load's put .* has had no reply from m1 since then$
+async ^why: put "k" = "v" has had no reply from m[123] since
+silent-watch ^why: watch "config" has had no event from m1 since
+restored-watch for revision 13, but \(m[123] is at\|the last reply of m[123] had revision\) 3$
 step-down follower in term [0-9]*, after MsgAppResp from m1 with that term
 old-revision compacts the history up to revision 3$
 quota m3 raises the alarm NOSPACE
-quota now .*the alarm of m3 is still set
+quota m3 raised the alarm NOSPACE at .*, and it was not cleared
 slow-disk m[123] has waited [0-9.]* s for its disk, as the leader
 ROWS
 
@@ -52,25 +52,27 @@ while read -r name pattern; do
 done <<'ROWS'
 renewal no renewal was answered in time by m1
 async follower in term 2; it last heard from m1 at 2.2.*, from m3 at 2.2
-backoff never sent, since the client had no connection; it last tried to connect at [0-9.]*s
-lock-prefix get "path/" to "path0" ← ok, "path/1" = "value" and 1 more
+backoff was never sent: client cli had no connection to m1$
+backoff it had last tried to connect at [0-9.]*s
+lock-prefix the key "path/1", put at line 4, is older and has the lock's prefix
 missed-events m1 receives a snapshot from m2
 restarted-ttl restarts the TTL of 1 lease
-nil-leader now m2 leads term 2; m1 is a candidate in term 6
+nil-leader ^why: m1 began an election for term 3
 ROWS
 
 test_case "an unanswered renewal is open"
-runs 1 'waiting: c2 renew lease [0-9a-f]* on m1$' 'c:await_healthy()
+runs 1 'the renewal of lease [0-9a-f]* at .* has had no reply from m1' 'c:await_healthy()
     c:client { endpoints = c[1] }:grant(9*s):auto(true) c[1]:pause() sleep(5*s) expect(false)'
 
-test_case "a reply's row has a raised TTL, a detached key, and a request that was never sent"
+test_case "a reply's row has a raised TTL; the diagnosis has a request that was never sent, and a detached key"
 runs 1 'lease [0-9a-f]*, but for 2 s' 'c:await_healthy() local cli = c:client { endpoints = c[1], timeout = 1*s }
     cli:put("k", "1", { lease = cli:grant(1*s) }) cli:put("k", "2") c[1]:crash() sleep(1) expect(cli:get("k"))'
-has 'put "k" = "2" .*no longer holds it'
-has 'get "k" ← timeout, .*never sent'
+has '^why: get "k" was never sent'
+runs 1 'but the put "k" = "2" of line 2 detached it' 'c:await_healthy() local cli = c:client()
+    cli:put("k", "1", { lease = cli:grant(1*s) }) cli:put("k", "2") sleep(9) expect(cli:get("k") == nil)'
 
 test_case "nothing is open after answered requests, and a requested compaction has one row"
 runs 1 'compact' 'c:await_healthy() local cli = c:client()
     cli:grant(9*s):auto(true) cli:compact(cli:put("k", "v")) sleep(4*s) expect(false)'
-lacks 'waiting\|compacts the history'
+lacks 'no reply\|compacts the history'
 finish

@@ -2,6 +2,7 @@
 #include "sim/campaign/modes/table.h"
 
 #include "sim/campaign/claims.h"
+#include "sim/campaign/heading.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/measured.h"
@@ -274,7 +275,9 @@ static char *caption_of(const struct campaign_table *table, const struct campaig
 {
     struct campaign_text_stream text;
     FILE *out = campaign_text_open(&text);
-    fputs(campaign_system(campaign)[0] != '\0' ? campaign_system(campaign) : "the cluster", out);
+    char heading[CAMPAIGN_HEADING_BYTES];
+    campaign_heading_of_all(campaign, heading);
+    fputs(heading[0] != '\0' ? heading : "the cluster", out);
 
     struct campaign_measured members = range_of(table, "members_measured");
     if (members.least == members.worst) {

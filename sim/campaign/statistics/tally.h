@@ -86,8 +86,9 @@ enum campaign_row_kind {
     CAMPAIGN_ROW_EVENT,
     CAMPAIGN_ROW_FAULT,
     CAMPAIGN_ROW_LEADER,   /* A member begins to lead. */
-    CAMPAIGN_ROW_STATE,    /* The last row, which is no event. It repeats the number of the row before. */
-    CAMPAIGN_ROW_STATEMENT /* A statement is no event either, and has the number of the next one. */
+    CAMPAIGN_ROW_STATE,    /* What the other rows omit. It is no event, and repeats the number of the row before. */
+    CAMPAIGN_ROW_STATEMENT, /* A statement is no event either, and has the number of the next one. */
+    CAMPAIGN_ROW_REASON     /* A link of the diagnosis. These follow all other rows, and are numbered like the state. */
 };
 
 /* A row of the table a failure is shown with. */
@@ -104,6 +105,7 @@ struct campaign_event {
     uint8_t depth;    /* How many statements have called this one. */
     bool is_marked;   /* The row is part of the witness, or the failing statement. */
     bool is_restated; /* The statement's row says the same. */
+    char name[16];    /* What to show in place of `member`, if a variable of the script names the client; else "". */
 };
 
 enum campaign_failure_kind {

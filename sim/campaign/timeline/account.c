@@ -6,7 +6,6 @@
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/holds.h"
 #include "sim/campaign/timeline/moments.h"
-#include "sim/campaign/timeline/own_events.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
 #include "sim/trace/call_text.h"
@@ -345,7 +344,7 @@ bool campaign_account_is_in_effect(const struct campaign_story *timeline, const 
     return campaign_standing_is_in_force(timeline->standing, row->event.number);
 }
 
-/* --- the state --- */
+/* --- what the rows omit --- */
 
 struct clauses {
     FILE *out;
@@ -354,126 +353,8 @@ struct clauses {
 
 static FILE *next_clause(struct clauses *clauses)
 {
-    fputs(clauses->count++ == 0 ? "now " : "; ", clauses->out);
+    fputs(clauses->count++ == 0 ? "also: " : "; ", clauses->out);
     return clauses->out;
-}
-
-/* Not every server shows its roles, so "no leader" needs a member that has shown one. Without terms, a role may
- * only be inferred from replies, and a leader that cannot commit gives none. */
-static void put_leaders(const struct campaign_story *timeline, struct clauses *clauses)
-{
-    const struct campaign_standing *standing = timeline->standing;
-    uint32_t count = 0;
-    bool has_terms = false;
-    for (uint32_t member = 1; member <= standing->member_count; member++) {
-        has_terms |= standing->members[member].term != 0;
-        if (!standing->members[member].is_leader) {
-            continue;
-        }
-        fprintf(count == 0 ? next_clause(clauses) : clauses->out, "%sm%" PRIu32 " leads",
-                count > 0 ? ", " : "", member);
-        if (standing->members[member].term != 0) {
-            fprintf(clauses->out, " term %" PRIu64, standing->members[member].term);
-        }
-        count++;
-    }
-    if (count == 0 && timeline->has_roles) {
-        const char *clause = "no leader is seen";
-        if (has_terms && !timeline->has_inferred_roles) {
-            clause = "there is no leader";
-        }
-        fputs(clause, next_clause(clauses));
-    }
-}
-
-/* A leader is about to lose its role to such a member, and c:leader() returns nil already. */
-static void put_higher_terms(const struct campaign_standing *standing, struct clauses *clauses)
-{
-    uint64_t leader_term = 0;
-    for (uint32_t member = 1; member <= standing->member_count; member++) {
-        if (standing->members[member].is_leader && standing->members[member].term > leader_term) {
-            leader_term = standing->members[member].term;
-        }
-    }
-
-    for (uint32_t member = 1; leader_term != 0 && member <= standing->member_count; member++) {
-        if (standing->members[member].is_candidate && standing->members[member].term > leader_term) {
-            fprintf(next_clause(clauses), "m%" PRIu32 " is a candidate in term %" PRIu64, member,
-                    standing->members[member].term);
-        }
-    }
-}
-
-static void put_alarms(const struct campaign_story *timeline, struct clauses *clauses)
-{
-    uint64_t alarms = campaign_own_events_alarms(timeline->own_events);
-    for (uint32_t member = 1; alarms != 0; member++, alarms >>= 1) {
-        if ((alarms & 1) != 0) {
-            fprintf(next_clause(clauses), "the alarm of m%" PRIu32 " is still set", member);
-        }
-    }
-}
-
-static bool is_first_of_cluster(const struct campaign_standing *standing, uint32_t member)
-{
-    uint64_t id = standing->members[member].cluster_id;
-    for (uint32_t earlier = 1; earlier < member; earlier++) {
-        if (standing->members[earlier].cluster_id == id) {
-            return false;
-        }
-    }
-    return id != 0;
-}
-
-/* Members with different cluster ids reject each other's messages, which explains many a failed bootstrap. */
-static void put_clusters(const struct campaign_standing *standing, struct clauses *clauses)
-{
-    uint32_t count = 0;
-    for (uint32_t member = 1; member <= standing->member_count; member++) {
-        count += is_first_of_cluster(standing, member);
-    }
-    if (count < 2) {
-        return;
-    }
-
-    fprintf(next_clause(clauses), "the members have %" PRIu32 " different cluster ids", count);
-    const char *separator = " (";
-    for (uint32_t first = 1; first <= standing->member_count; first++) {
-        if (!is_first_of_cluster(standing, first)) {
-            continue;
-        }
-        for (uint32_t member = first; member <= standing->member_count; member++) {
-            if (standing->members[member].cluster_id == standing->members[first].cluster_id) {
-                fprintf(clauses->out, "%sm%" PRIu32, member == first ? separator : " ", member);
-            }
-        }
-        separator = ", ";
-    }
-    fputs(")", clauses->out);
-}
-
-static bool is_down_by_fault(const struct campaign_story *timeline, uint32_t member)
-{
-    for (uint32_t slot = 0; knows_faults(timeline) && slot < timeline->account->period_count; slot++) {
-        const struct sim_fault_span *period = &timeline->account->periods[slot];
-        bool kills =
-            may_announce(SIM_EVENT_CRASH, period->kind) || may_announce(SIM_EVENT_POWER_OFF, period->kind);
-        if (kills && is_open_at(period, timeline->until_ns) &&
-            sim_machine_set_has(&period->machines, member)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A member may also exit by itself. */
-static void put_exits(const struct campaign_story *timeline, struct clauses *clauses)
-{
-    for (uint32_t member = 1; member <= timeline->standing->member_count; member++) {
-        if (timeline->standing->members[member].is_down && !is_down_by_fault(timeline, member)) {
-            fprintf(next_clause(clauses), "m%" PRIu32 " is down", member);
-        }
-    }
 }
 
 /* Two owners may have injected the same fault. */
@@ -485,26 +366,6 @@ static bool repeats_earlier(const struct campaign_story *timeline, const struct 
         }
     }
     return false;
-}
-
-static void put_faults(const struct campaign_story *timeline, struct clauses *clauses)
-{
-    uint32_t count = 0;
-    for (uint32_t slot = 0; slot < timeline->account->period_count; slot++) {
-        const struct sim_fault_span *period = &timeline->account->periods[slot];
-        if (!is_open_at(period, timeline->until_ns) || repeats_earlier(timeline, period)) {
-            continue;
-        }
-        if (++count <= STATE_FAULTS_MAX) {
-            fputs(period->label, next_clause(clauses));
-        }
-    }
-    if (count > STATE_FAULTS_MAX) {
-        fprintf(next_clause(clauses), "and %" PRIu32 " more", count - STATE_FAULTS_MAX);
-    }
-    if (clauses->count == 0) {
-        fputs("no fault is in effect", next_clause(clauses));
-    }
 }
 
 static bool is_of_other_fault(const struct campaign_story *timeline, const struct campaign_event *row,
@@ -537,21 +398,30 @@ static bool is_shown(const struct campaign_story *timeline, const struct campaig
     return false;
 }
 
-/* The faults in effect at the end have been named already. One that has damaged data is never just counted. */
+/* A fault that is still in effect, or has damaged data, is never just counted. */
 static void put_omitted(const struct campaign_story *timeline, const struct campaign_event *rows,
                         size_t row_count, struct clauses *clauses)
 {
     uint32_t count = 0;
+    uint32_t lasting_count = 0;
     for (uint32_t slot = 0; slot < timeline->account->period_count; slot++) {
         const struct sim_fault_span *period = &timeline->account->periods[slot];
-        if (period->to_ns > timeline->until_ns || is_shown(timeline, rows, row_count, period)) {
+        bool lasts = is_open_at(period, timeline->until_ns);
+        if (period->from_ns > timeline->until_ns || is_shown(timeline, rows, row_count, period) ||
+            (lasts && repeats_earlier(timeline, period))) {
             continue;
         }
-        if (sim_fault_row(period->kind)->damages) {
+
+        if (lasts && ++lasting_count <= STATE_FAULTS_MAX) {
+            fprintf(next_clause(clauses), "since %.3fs, %s", (double)period->from_ns / 1e9, period->label);
+        } else if (sim_fault_row(period->kind)->damages) {
             fprintf(next_clause(clauses), "at %.3fs, %s", (double)period->from_ns / 1e9, period->label);
-        } else {
+        } else if (!lasts) {
             count++;
         }
+    }
+    if (lasting_count > STATE_FAULTS_MAX) {
+        fprintf(next_clause(clauses), "%" PRIu32 " more in effect", lasting_count - STATE_FAULTS_MAX);
     }
     if (count > 0) {
         fprintf(next_clause(clauses), "%" PRIu32 " earlier fault%s not shown", count,
@@ -559,10 +429,8 @@ static void put_omitted(const struct campaign_story *timeline, const struct camp
     }
 }
 
-enum { USUAL_BUFFER_KIB = 64 };
-
-char *campaign_account_state(const struct campaign_story *timeline, const struct campaign_event *rows,
-                             size_t row_count)
+char *campaign_account_omissions(const struct campaign_story *timeline, const struct campaign_event *rows,
+                                 size_t row_count)
 {
     if (!timeline->account) {
         char *text = campaign_alloc(CAMPAIGN_STANDING_TEXT);
@@ -576,24 +444,11 @@ char *campaign_account_state(const struct campaign_story *timeline, const struct
     if (!clauses.out) {
         abort();
     }
-    put_leaders(timeline, &clauses);
-    put_higher_terms(timeline->standing, &clauses);
-    put_alarms(timeline, &clauses);
-    put_clusters(timeline->standing, &clauses);
-    put_exits(timeline, &clauses);
-    if (knows_faults(timeline)) {
-        put_faults(timeline, &clauses);
-        if (rows) {
-            put_omitted(timeline, rows, row_count, &clauses);
-        }
-    } else {
+    if (!knows_faults(timeline)) {
         fputs("the faults in effect are unknown, since the run had too many to record",
               next_clause(&clauses));
-    }
-
-    uint64_t buffer_kib = timeline->account->socket_buffer_bytes >> 10;
-    if (timeline->judge == CHECK_PROGRESS && buffer_kib > 0 && buffer_kib < USUAL_BUFFER_KIB) {
-        fprintf(next_clause(&clauses), "each socket buffers only %" PRIu64 " KiB", buffer_kib);
+    } else if (rows) {
+        put_omitted(timeline, rows, row_count, &clauses);
     }
 
     const struct sim_trail *trail = timeline->trail;
@@ -601,7 +456,12 @@ char *campaign_account_state(const struct campaign_story *timeline, const struct
         fprintf(next_clause(&clauses), "%" PRIu32 " more unusual log line%s not shown",
                 trail->omitted_line_count, trail->omitted_line_count == 1 ? " is" : "s are");
     }
+
     (void)fclose(clauses.out);
+    if (clauses.count == 0) {
+        free(text);
+        return NULL;
+    }
     return text;
 }
 

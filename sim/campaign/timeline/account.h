@@ -28,10 +28,10 @@ const struct script_request *campaign_account_asserted(const struct campaign_sto
                                                        const struct campaign_kept *row);
 /* Is the row's fault still in effect at the timeline's end? */
 bool campaign_account_is_in_effect(const struct campaign_story *timeline, const struct campaign_kept *row);
-/* The text that follows these rows, for free(): "now m3 leads term 4; m2 is cut off; 2 earlier faults are not shown".
- * `rows` is NULL if they show all faults. */
-char *campaign_account_state(const struct campaign_story *timeline, const struct campaign_event *rows,
-                             size_t row_count);
+/* What these rows omit, for free(): "also: since 3.000s, m2 is cut off; 2 earlier faults are not shown". It is NULL if they omit
+ * nothing, and the cluster's state if there is no account. `rows` is NULL if they show all faults. */
+char *campaign_account_omissions(const struct campaign_story *timeline, const struct campaign_event *rows,
+                                 size_t row_count);
 
 enum { CAMPAIGN_GAP_ROWS = 2 };
 /* Is the failure an assertion after a measurement that found a gap in writes? */

@@ -8,12 +8,13 @@
 #include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/causes.h"
 #include "sim/campaign/timeline/cited_restart.h"
+#include "sim/campaign/timeline/client_names.h"
 #include "sim/campaign/timeline/commits.h"
-#include "sim/campaign/timeline/removals.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/script/evidence.h"
 #include "sim/campaign/timeline/script/view.h"
 #include "sim/campaign/timeline/trail_rows.h"
+#include "sim/campaign/timeline/why.h"
 #include "sim/campaign/timeline/witness.h"
 
 #include <assert.h>
@@ -32,12 +33,11 @@ struct rows {
 
 /* --- evidence --- */
 
-/* With room for the selected rows, all evidence and the state. */
+/* With room for the selected rows and all evidence. */
 static struct rows rows_new(const struct campaign_story *timeline)
 {
     size_t capacity = CAMPAIGN_CAUSE_ROWS + CAMPAIGN_LOG_ROWS + campaign_witness_rows_max(timeline->witness) +
-                      CAMPAIGN_GAP_ROWS + CAMPAIGN_LAPSE_ROWS + CAMPAIGN_TRAIL_ROWS + CAMPAIGN_REMOVAL_ROWS +
-                      2;
+                      CAMPAIGN_GAP_ROWS + CAMPAIGN_LAPSE_ROWS + CAMPAIGN_TRAIL_ROWS + 1;
     return (struct rows){.all = campaign_alloc(capacity * sizeof(struct campaign_event))};
 }
 
@@ -92,15 +92,6 @@ static void add_evidence(const struct campaign_story *timeline, struct rows *row
     rows->count = campaign_trail_merge(timeline->trail, rows->all, rows->count);
 }
 
-static void add_removals(const struct campaign_story *timeline, struct rows *rows)
-{
-    struct campaign_event found[CAMPAIGN_REMOVAL_ROWS];
-    size_t count = campaign_removals_find(timeline->removals, rows->all, rows->count, found);
-    for (size_t slot = 0; slot < count; slot++) {
-        insert(rows, found[slot]);
-    }
-}
-
 /* --- the script's view --- */
 
 static bool has_view(const struct campaign_story *timeline)
@@ -109,22 +100,9 @@ static bool has_view(const struct campaign_story *timeline)
     return account && account->has_all_faults && account->statement_count > 0 && !timeline->has_lost_effects;
 }
 
-static void add_removals_to_items(const struct campaign_story *timeline, struct campaign_items *items)
+static const struct script_client_names *client_names(const struct campaign_story *timeline)
 {
-    struct rows fixed = {.all = campaign_alloc((items->count + 1) * sizeof *fixed.all)};
-    for (uint32_t slot = 0; slot < items->count; slot++) {
-        if (items->all[slot].class == CAMPAIGN_ITEM_FIXED) {
-            fixed.all[fixed.count++] = items->all[slot].row;
-        }
-    }
-
-    struct campaign_event found[CAMPAIGN_REMOVAL_ROWS];
-    size_t count = campaign_removals_find(timeline->removals, fixed.all, fixed.count, found);
-    campaign_items_add_evidence(items, found, count);
-    while (count > 0) {
-        free(found[--count].text);
-    }
-    free(fixed.all);
+    return timeline->account ? &timeline->account->client_names : NULL;
 }
 
 /* Returns no rows if the view is too long. */
@@ -138,10 +116,11 @@ static struct rows make_view(const struct campaign_story *timeline, struct campa
     if (timeline->judge != CHECK_EXPECT) {
         campaign_items_mark_last_reply(items, timeline->until_ns);
     }
-    add_removals_to_items(timeline, items);
 
     const struct script_lines lines = script_account_lines(timeline->account);
     const struct campaign_view_range range = {.services = timeline->services,
+                                              .clients = client_names(timeline),
+                                              .shows_client_numbers = timeline->judge != CHECK_EXPECT,
                                               .until_ns = timeline->until_ns,
                                               .shows_final_checks = !timeline->has_held,
                                               .rows_max = CAMPAIGN_VIEW_ROWS_MAX};
@@ -162,42 +141,30 @@ static void format_message(const struct campaign_story *timeline, struct campaig
     }
 }
 
-/* A run may go on after its violation, and the account then lists the waits of a later time. */
-static void add_waiting(const struct campaign_story *timeline, struct rows *rows)
+/* Appends what the rows omit, and the diagnosis. */
+static void add_ending(const struct campaign_story *timeline, struct rows *rows, bool has_all_faults)
 {
-    const struct script_account *account = timeline->account;
-    if (account->waiting[0] == '\0' || account->end_ns != timeline->until_ns) {
-        return;
+    char *omitted = campaign_account_omissions(timeline, has_all_faults ? NULL : rows->all, rows->count);
+    uint64_t number = rows->all[rows->count - 1].number;
+    rows->all = campaign_resize(rows->all, (rows->count + 1 + DIAGNOSIS_REASONS_MAX) * sizeof *rows->all);
+    if (omitted) {
+        struct campaign_event *state = &rows->all[rows->count++];
+        *state = (struct campaign_event){.time_ns = timeline->until_ns,
+                                         .number = number,
+                                         .text = omitted,
+                                         .kind = CAMPAIGN_ROW_STATE};
+        campaign_names_machine(0, state->member);
     }
-
-    char text[sizeof "waiting: " + sizeof account->waiting];
-    (void)snprintf(text, sizeof text, "waiting: %s", account->waiting);
-    struct campaign_event *row = &rows->all[rows->count++];
-    *row = (struct campaign_event){.time_ns = timeline->until_ns,
-                                   .number = row[-1].number,
-                                   .text = campaign_text_copy(text),
-                                   .kind = CAMPAIGN_ROW_EVENT};
-    campaign_names_machine(0, row->member);
+    rows->count += campaign_why_rows(timeline, number, rows->all + rows->count);
 }
 
-static void add_state(const struct campaign_story *timeline, struct rows *rows, bool has_all_faults)
-{
-    char *text = campaign_account_state(timeline, has_all_faults ? NULL : rows->all, rows->count);
-    struct campaign_event *state = &rows->all[rows->count];
-    *state = (struct campaign_event){.time_ns = timeline->until_ns,
-                                     .number = state[-1].number,
-                                     .text = text,
-                                     .kind = CAMPAIGN_ROW_STATE};
-    campaign_names_machine(0, state->member);
-    rows->count++;
-}
-
-static void name_services(const struct campaign_story *timeline, struct rows rows)
+static void name_machines(const struct campaign_story *timeline, struct rows rows)
 {
     for (struct campaign_event *row = rows.all; row < rows.all + rows.count; row++) {
         if (row->kind == CAMPAIGN_ROW_UNTYPED) {
             row->kind = CAMPAIGN_ROW_EVENT;
         }
+        campaign_client_names_label(client_names(timeline), row);
         campaign_service_names_label(timeline->services, row->member);
         if (row->kind != CAMPAIGN_ROW_STATEMENT && row->machine == 0) {
             row->text = campaign_service_names_rewrite(timeline->services, row->text);
@@ -229,16 +196,12 @@ struct campaign_event *campaign_story_take(struct campaign_story *timeline, size
         rows = rows_new(timeline);
         rows.count = campaign_causes_find(timeline, rows.all, CAMPAIGN_CAUSE_ROWS);
         add_evidence(timeline, &rows);
-        add_removals(timeline, &rows);
     }
 
     if (rows.count > 0 && !(is_view && timeline->has_held)) {
-        if (is_view) {
-            add_waiting(timeline, &rows);
-        }
-        add_state(timeline, &rows, is_view);
+        add_ending(timeline, &rows, is_view);
     }
-    name_services(timeline, rows);
+    name_machines(timeline, rows);
     *count = rows.count;
     return rows.all;
 }
@@ -254,6 +217,7 @@ struct campaign_event *campaign_story_take_effects(struct campaign_story *timeli
         campaign_items_collect(&items, timeline, start);
         const struct script_lines lines = script_account_lines(timeline->account);
         const struct campaign_view_range range = {.services = timeline->services,
+                                                  .clients = client_names(timeline),
                                                   .first_step = start.step_count,
                                                   .until_ns = UINT64_MAX,
                                                   .rows_max = rows_max};
@@ -261,7 +225,7 @@ struct campaign_event *campaign_story_take_effects(struct campaign_story *timeli
         campaign_items_release(&items);
     }
 
-    name_services(timeline, rows);
+    name_machines(timeline, rows);
     *count = rows.count;
     return rows.all;
 }

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/calls.h"
 
-#include "sim/base/text.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/timeline/cluster_state.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { ERROR_COUNT = 64, ERROR_BYTES = 120, REQUEST_COUNT = 256, HELLO_COUNT = 64 };
+enum { ERROR_COUNT = 64, ERROR_BYTES = 120 };
 
 struct campaign_calls {
     struct driver_error {
@@ -18,12 +16,6 @@ struct campaign_calls {
         char text[ERROR_BYTES]; /* "m1: REASON" */
     } errors[ERROR_COUNT];      /* A ring. */
     uint64_t error_count;
-    struct sent_request {
-        uint64_t time_ns;
-        uint32_t client, member;
-    } requests[REQUEST_COUNT]; /* A ring. */
-    uint64_t request_count;
-    struct sent_request hellos[HELLO_COUNT]; /* A cache of each client's latest attempt to connect. */
 };
 
 struct campaign_calls *campaign_calls_new(void)
@@ -46,19 +38,6 @@ void campaign_calls_learn(struct campaign_calls *calls, const struct sim_event *
         struct driver_error *error = &calls->errors[calls->error_count++ % ERROR_COUNT];
         *error = (struct driver_error){.time_ns = log_line->time_ns, .client = log_line->machine};
         (void)snprintf(error->text, sizeof error->text, "%s", line + start);
-    }
-}
-
-void campaign_calls_see_stream(struct campaign_calls *calls, const struct sim_event *event)
-{
-    if (event->kind == SIM_EVENT_SEND_STREAM && event->fields[1] == WIRE_HELLO) {
-        calls->hellos[event->machine % HELLO_COUNT] =
-            (struct sent_request){event->time_ns, event->machine, (uint32_t)event->fields[0]};
-    }
-    if (event->kind == SIM_EVENT_SEND_STREAM && event->fields[1] == WIRE_REQUEST &&
-        event->fields[0] <= SIM_MEMBERS_MAX) {
-        calls->requests[calls->request_count++ % REQUEST_COUNT] =
-            (struct sent_request){event->time_ns, event->machine, (uint32_t)event->fields[0]};
     }
 }
 
@@ -195,62 +174,4 @@ uint32_t campaign_call_add_source(const struct campaign_story *timeline, const s
         (void)snprintf(text + used, size - used, ", from m%" PRIu32, member);
     }
     return 0;
-}
-
-/* Returns 0 unless all of the client's requests since then went to one member. */
-static uint32_t only_recipient(const struct campaign_calls *calls, uint32_t client, uint64_t since_ns)
-{
-    uint32_t member = 0;
-    for (const struct sent_request *sent = calls->requests; sent < calls->requests + REQUEST_COUNT; sent++) {
-        if (sent->client == client && sent->time_ns >= since_ns) {
-            if (member != 0 && member != sent->member) {
-                return 0;
-            }
-            member = sent->member;
-        }
-    }
-    return member;
-}
-
-/* The ring must reach back to the call's start, and the client must be one whose requests are events. */
-static bool has_sent_nothing(const struct campaign_calls *calls, uint32_t client, uint64_t since_ns)
-{
-    bool has_sent_earlier = false;
-    for (const struct sent_request *sent = calls->requests; sent < calls->requests + REQUEST_COUNT; sent++) {
-        if (sent->client == client && sent->time_ns >= since_ns) {
-            return false;
-        }
-        has_sent_earlier |= sent->client == client;
-    }
-    return has_sent_earlier;
-}
-
-void campaign_call_add_recipient(const struct campaign_story *timeline, const struct sim_event *event,
-                                 char *text, size_t size)
-{
-    const struct sim_recorder *recorder = timeline->sink.recorder;
-    if (recorder->answer->status != BASE_TIMEOUT) {
-        return;
-    }
-    bool is_performed = recorder->asked->kind == WIRE_OPERATION;
-    if (!is_performed &&
-        has_sent_nothing(timeline->calls, event->machine, event->time_ns - recorder->took_ns)) {
-        sim_text_append(text, size, ", never sent, since the client had no connection");
-
-        const struct sent_request *hello = &timeline->calls->hellos[event->machine % HELLO_COUNT];
-        bool is_backing_off =
-            hello->client == event->machine && hello->time_ns + recorder->took_ns < event->time_ns;
-        if (is_backing_off) {
-            uint64_t whole_ms = hello->time_ns / 1000000;
-            sim_text_append(text, size, "; it last tried to connect at %.3fs", (double)whole_ms / 1e3);
-        }
-        return;
-    }
-
-    uint32_t member = only_recipient(timeline->calls, event->machine, event->time_ns - recorder->took_ns);
-    bool is_down = timeline->standing->members[member].is_down;
-    if (member != 0 && (is_down || timeline->standing->members[member].is_paused)) {
-        sim_text_append(text, size, ", sent to m%" PRIu32 ", which is %s", member,
-                        is_down ? "down" : "paused");
-    }
 }

@@ -26,8 +26,6 @@ enum campaign_suspicion {
 struct campaign_calls *campaign_calls_new(void);
 /* Takes the errors that a driver logs on its client's machine. */
 void campaign_calls_learn(struct campaign_calls *calls, const struct sim_event *log_line);
-/* Notes where clients send their requests. */
-void campaign_calls_see_stream(struct campaign_calls *calls, const struct sim_event *event);
 
 bool campaign_call_is_maintenance(const struct wire_request *request);
 /* `answer` is NULL for a call in flight. */
@@ -39,8 +37,5 @@ void campaign_call_add_target(const struct campaign_story *timeline, const struc
 /* Appends who answered a call that returns, or the driver's last error. Returns further suspicion. */
 uint32_t campaign_call_add_source(const struct campaign_story *timeline, const struct sim_event *event,
                                   char *text, size_t size);
-/* For a call that has timed out, appends its member if that is down or paused. */
-void campaign_call_add_recipient(const struct campaign_story *timeline, const struct sim_event *event,
-                                 char *text, size_t size);
 
 #endif

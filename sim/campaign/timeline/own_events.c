@@ -3,7 +3,6 @@
 
 #include "core/raft/text.h"
 #include "core/wire/wire.h"
-#include "sim/base/bulk_hash.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/trace/call_text.h"
@@ -11,12 +10,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { LEASED_KEY_COUNT = 64, STALLED_DISK_NS = 1000000000 };
-
-struct leased_key {
-    uint64_t key; /* A hash. */
-    int64_t lease;
-};
+enum { STALLED_DISK_NS = 1000000000 };
 
 struct hearing {
     uint64_t last_ns[SIM_MEMBERS_MAX + 1]; /* By sender; 0 if never. */
@@ -37,7 +31,6 @@ struct leadership {
 struct campaign_own_events {
     struct hearing hearings[SIM_MEMBERS_MAX + 1];
     struct leadership leaderships[SIM_MEMBERS_MAX + 1];
-    struct leased_key leased_keys[LEASED_KEY_COUNT]; /* A cache of the latest puts with a lease. */
     uint64_t compacted_revision;
     uint64_t alarms;
     uint64_t alarm_index; /* The entry that last changed them; 0 on a server, whose log names none. */
@@ -220,29 +213,4 @@ void campaign_own_events_explain_role(const struct campaign_own_events *own,
         sim_text_append(text, size, ", after %s from m%" PRIu32 " with that term",
                         raft_text_message_type(hearing->type), hearing->sender);
     }
-}
-
-void campaign_own_events_explain_put(struct campaign_own_events *own, const struct sim_recorder *recorder,
-                                     char *text, size_t size)
-{
-    const struct kv_op *op = &recorder->asked->op;
-    if (recorder->asked->kind != WIRE_KV || op->kind != KV_PUT || recorder->answer->status != BASE_OK ||
-        (op->flags & KV_IGNORE_LEASE) != 0) {
-        return;
-    }
-
-    uint64_t key = sim_bulk_hash(0, op->key);
-    struct leased_key *last = &own->leased_keys[key % LEASED_KEY_COUNT];
-    if (last->key == key && last->lease != 0 && op->lease == 0) {
-        sim_text_append(text, size, "; its last put had lease %" PRIx64 ", which no longer holds it",
-                        (uint64_t)last->lease);
-    }
-    if (last->key == key || op->lease != 0) {
-        *last = (struct leased_key){.key = key, .lease = op->lease};
-    }
-}
-
-uint64_t campaign_own_events_alarms(const struct campaign_own_events *own)
-{
-    return own->alarms;
 }

@@ -20,10 +20,5 @@ bool campaign_is_own_event(const struct sim_event *event);
 void campaign_own_events_explain_role(const struct campaign_own_events *own,
                                       const struct campaign_standing *standing, const struct sim_event *role,
                                       char *text, size_t size);
-/* Takes a reply. Appends that a put has detached its key from a lease. */
-void campaign_own_events_explain_put(struct campaign_own_events *own, const struct sim_recorder *recorder,
-                                     char *text, size_t size);
-/* A bit for each member whose alarm is set; bit 0 is m1. */
-uint64_t campaign_own_events_alarms(const struct campaign_own_events *own);
 
 #endif

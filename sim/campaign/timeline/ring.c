@@ -7,7 +7,9 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/row_kind.h"
+#include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/script/print.h"
+#include "sim/campaign/timeline/why.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -123,25 +125,31 @@ uint32_t campaign_events_digits(const struct campaign_event *events, size_t coun
     return digits;
 }
 
-void campaign_events_print(const struct campaign_event *events, size_t count, size_t limit, FILE *out)
+static void print_selection(const struct campaign_event *events, size_t count, size_t limit, FILE *out)
 {
-    if (campaign_rows_are_view(events, count)) {
-        campaign_view_print(events, count, out);
-        return;
-    }
-
     size_t first = count > limit ? count - limit : 0;
     uint32_t digits = campaign_events_digits(events + first, count - first);
     int width = 7;
     for (size_t i = first; i < count; i++) {
-        width = (int)strlen(events[i].member) > width ? (int)strlen(events[i].member) : width;
+        width = (int)strlen(campaign_row_name(&events[i])) > width ? (int)strlen(campaign_row_name(&events[i])) : width;
     }
     fprintf(out, "  %*s  %-*s  %s\n", 8 + (int)digits, "time", width, "member", "what");
     for (size_t i = first; i < count; i++) {
         char time[32];
         campaign_text_time(events[i].time_ns, time);
         (void)sim_console_print(out, 14 + (int)digits + width, "  %*.*ss  %-*s  %s", 7 + (int)digits,
-                                (int)(strlen(time) - 10 + digits), time, width, events[i].member,
+                                (int)(strlen(time) - 10 + digits), time, width, campaign_row_name(&events[i]),
                                 events[i].text);
     }
+}
+
+void campaign_events_print(const struct campaign_event *events, size_t count, size_t limit, FILE *out)
+{
+    size_t row_count = campaign_why_start(events, count);
+    if (campaign_rows_are_view(events, row_count)) {
+        campaign_view_print(events, row_count, out);
+    } else {
+        print_selection(events, row_count, limit, out);
+    }
+    campaign_why_print(events, count, out);
 }

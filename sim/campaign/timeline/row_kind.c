@@ -29,16 +29,21 @@ static enum campaign_row_kind kind_of_stored(const struct campaign_event *row)
     if (sim_starts_with(row->text, "fsync") && strstr(row->text, "failed")) {
         return CAMPAIGN_ROW_FAULT;
     }
-    if (row->machine == 0 && sim_starts_with(row->text, "now ")) {
+    if (row->machine == 0 && (sim_starts_with(row->text, "now ") || sim_starts_with(row->text, "also: "))) {
         return CAMPAIGN_ROW_STATE;
     }
     return sim_starts_with(row->text, "leads") ? CAMPAIGN_ROW_LEADER : CAMPAIGN_ROW_EVENT;
 }
 
+const char *campaign_row_name(const struct campaign_event *row)
+{
+    return row->name[0] != '\0' ? row->name : row->member;
+}
+
 bool campaign_row_is_event(const struct campaign_event *row)
 {
     enum campaign_row_kind kind = campaign_row_kind_of(row);
-    return kind != CAMPAIGN_ROW_STATE && kind != CAMPAIGN_ROW_STATEMENT;
+    return kind != CAMPAIGN_ROW_STATE && kind != CAMPAIGN_ROW_STATEMENT && kind != CAMPAIGN_ROW_REASON;
 }
 
 enum campaign_row_kind campaign_row_kind_of(const struct campaign_event *row)

@@ -11,7 +11,6 @@
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/own_events.h"
 #include "sim/campaign/timeline/relevant.h"
-#include "sim/campaign/timeline/removals.h"
 #include "sim/campaign/timeline/script/items.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
@@ -211,6 +210,13 @@ static void keep_lost_name(struct campaign_story *timeline, const struct sim_eve
 
 /* --- calls --- */
 
+/* The requests of a lock's call are evidence only for a checker that is about keys or leases. */
+static bool is_part_of_lock_row(const struct campaign_story *timeline)
+{
+    return timeline->sink.recorder->cause.kind == SIM_CAUSE_LOCK &&
+           (timeline->judge == CHECK_EXPECT || timeline->judge == CHECK_LOCK);
+}
+
 static void begin_call(struct campaign_story *timeline, const struct sim_event *event,
                        const struct wire_request *asked)
 {
@@ -222,7 +228,7 @@ static void begin_call(struct campaign_story *timeline, const struct sim_event *
     uint32_t suspicion =
         timeline->has_log ? campaign_call_suspicion(&timeline->subject, asked, NULL, false) : 0;
     suspicion = suspicion & (CAMPAIGN_ON_KEY | CAMPAIGN_MAINTENANCE) ? suspicion : 0;
-    if (!is_of_object && !is_of_client && suspicion == 0) {
+    if (is_part_of_lock_row(timeline) || (!is_of_object && !is_of_client && suspicion == 0)) {
         return;
     }
     if (timeline->has_log) {
@@ -318,8 +324,8 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     } else if (!is_open && recorder->answer->status == BASE_OK) {
         is_wanted = false;
     }
-    is_wanted &=
-        !is_anomaly(timeline->judge); /* Other calls would only distract from those of the witness. */
+    /* Other calls would only distract from those of an anomaly's witness, and a lock's call has one row. */
+    is_wanted &= !is_anomaly(timeline->judge) && !is_part_of_lock_row(timeline);
     bool is_witnessed =
         !is_anomaly(timeline->judge) && campaign_witness_overlaps(timeline->witness, recorder, event);
     if (!is_wanted && !is_of_script(timeline, recorder) && !is_witnessed) {
@@ -330,7 +336,6 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
     campaign_call_add_target(timeline, recorder->asked, call, sizeof call);
     (void)snprintf(text, sizeof text, "%s ← %s", call, answer);
     size_t source_at = strlen(text);
-    campaign_call_add_recipient(timeline, event, text, sizeof text);
     uint32_t suspicion = 0;
     if (timeline->has_log) {
         suspicion = campaign_call_suspicion(&timeline->subject, recorder->asked, recorder->answer,
@@ -338,9 +343,6 @@ static void end_call(struct campaign_story *timeline, const struct sim_event *ev
                     campaign_call_add_source(timeline, event, text, sizeof text);
     } else if (depends_on_member(recorder->asked)) {
         (void)campaign_call_add_source(timeline, event, text, sizeof text);
-    }
-    if (timeline->judge == CHECK_EXPECT && is_of_script(timeline, recorder)) {
-        campaign_own_events_explain_put(timeline->own_events, recorder, text, sizeof text);
     }
     if (is_witnessed) {
         campaign_witness_learn_call(timeline->witness, recorder, event, text, source_at);
@@ -514,12 +516,16 @@ static bool is_last_output(const struct campaign_story *timeline, const struct s
 /* Says who proposed a revocation, in what role, and whether a newer leader existed. */
 static void keep_revocation(struct campaign_story *timeline, const struct sim_event *event)
 {
+    const struct sim_recorder *recorder = timeline->sink.recorder;
+    if (recorder && recorder->cause.is_requested) {
+        return; /* Any member passes on a client's revocation, and the request has a row of its own. */
+    }
+
     const struct campaign_standing *standing = timeline->standing;
     bool is_named = campaign_subject_is_of(&timeline->subject, event);
     uint64_t term = standing->members[event->machine].term;
     char text[TEXT_MAX];
     campaign_names_text(&timeline->names, timeline->sink.recorder, event, text, sizeof text / 2);
-    campaign_removals_learn_lease_end(timeline->removals, event, text);
     if (!is_named && (timeline->subject.leases.count > 0 || !(timeline->groups & CAMPAIGN_LEASES))) {
         keep(timeline, CAMPAIGN_OF_SCRIPT, event, text);
         return;
@@ -613,12 +619,10 @@ static void take(void *context, const struct sim_event *event)
                       campaign_names_whole_text(&timeline->names, NULL, event, TEXT_MAX));
     }
     keep_own_event(timeline, event);
-    timeline->has_inferred_roles |= event->kind == SIM_EVENT_SHOWN_LOG;
     if (sim_event_is_detail(event->kind)) {
         return; /* The trail has the messages that matter. */
     }
 
-    timeline->has_roles |= event->kind == SIM_EVENT_ROLE;
     campaign_witness_learn(timeline->witness, event);
     campaign_commits_learn(timeline, event);
     campaign_service_names_learn(&timeline->services, event);
@@ -632,7 +636,6 @@ static void take(void *context, const struct sim_event *event)
     }
     if (is_call) {
         if (recorder && recorder->answer) {
-            campaign_removals_learn_call(timeline->removals, recorder, event);
             end_call(timeline, event, recorder);
         } else if (recorder && recorder->asked && !is_anomaly(timeline->judge)) {
             begin_call(timeline, event, recorder->asked);
@@ -641,7 +644,6 @@ static void take(void *context, const struct sim_event *event)
     }
     bool is_stream = event->kind == SIM_EVENT_SEND_STREAM || event->kind == SIM_EVENT_RECEIVE_STREAM;
     if (is_stream && event->machine > SIM_MEMBERS_MAX) {
-        campaign_calls_see_stream(timeline->calls, event);
         remember_message(timeline, &timeline->heard, event);
     } else if (event->kind == SIM_EVENT_LOG) {
         timeline->has_log = true;
@@ -689,7 +691,6 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
     timeline->commits = campaign_commits_new();
     timeline->calls = campaign_calls_new();
     timeline->own_events = campaign_own_events_new();
-    timeline->removals = campaign_removals_new();
     timeline->witness = campaign_witness_new(failure->finding);
     timeline->trail = campaign_trail_new(failure->finding);
     if (is_anomaly(failure->judge)) {
@@ -743,7 +744,6 @@ void campaign_story_release(struct campaign_story *timeline)
     free(timeline->calls);
     free(timeline->own_events);
     free(timeline->services);
-    campaign_removals_free(timeline->removals);
     campaign_witness_free(timeline->witness);
     campaign_trail_free(timeline->trail);
     campaign_names_release(&timeline->names);

@@ -78,15 +78,14 @@ struct campaign_story {
     struct campaign_calls *calls;
     struct campaign_service_names *services; /* NULL without a Compose file. */
     struct campaign_witness *witness;
-    bool has_roles;                   /* A member has shown its role. */
-    struct campaign_replies *replies; /* Deprecated: always NULL. */
-    void *trail;                      /* A struct sim_trail, or NULL without a finding. */
-    struct campaign_removals *removals;
-    uint64_t event_count;  /* As many as the run's trace has. */
-    bool has_lost_effects; /* The script had more than can be kept. */
+    bool has_roles;                     /* Deprecated: always false. */
+    struct campaign_replies *replies;   /* Deprecated: always NULL. */
+    void *trail;                        /* A struct sim_trail, or NULL without a finding. */
+    struct campaign_removals *removals; /* Deprecated: always NULL. */
+    uint64_t event_count;               /* As many as the run's trace has. */
+    bool has_lost_effects;              /* The script had more than can be kept. */
     bool has_held;
-    /* Raft's messages have given the roles, so a winner counts as a leader only from its first append on. */
-    bool has_inferred_roles;
+    bool has_inferred_roles; /* Deprecated: always false. */
     struct campaign_own_events *own_events;
 };
 

@@ -9,6 +9,7 @@
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/operand.h"
 #include "sim/script/faults/fuzz.h"
+#include "sim/script/lines/log.h"
 #include "sim/script/object.h"
 #include "sim/script/regression/failed_assertion.h"
 #include "sim/script/run/run.h"
@@ -90,6 +91,7 @@ static void mark_requests(lua_State *lua, const struct script_place *place, stru
     if (run->landmarks && run->current) {
         script_landmarks_assert(run->landmarks, run->current->number, place->source, expression);
     }
+    script_line_log_assert(run->lines, place->source, expression);
 }
 
 static _Noreturn void fail_assertion(lua_State *lua, const char *call)
@@ -135,6 +137,7 @@ int script_call_expect(lua_State *lua)
         }
         script_doubt_condition(lua, 1, "expect");
         script_found_forget(lua);
+        script_line_log_settle(run->lines);
         return 0;
     }
     fail_assertion(lua, "expect");
@@ -165,6 +168,7 @@ int script_call_assert(lua_State *lua)
         if (!lua_toboolean(lua, 1) && !script_may_be_caught(lua)) {
             fail_assertion(lua, "assert");
         }
+        script_line_log_settle(run->lines);
         if (lua_iscfunction(lua, 1)) {
             script_mistake(lua, "assert: found a method, which is always true; call it");
         }
@@ -246,6 +250,7 @@ static int asked(lua_State *lua, int status, lua_KContext context)
             run->current->has_finished_poll = true;
         }
         script_assertion_fulfilled(run);
+        script_line_log_settle(run->lines);
         return 0;
     }
     if (now_ns >= poll->deadline_ns) {
@@ -265,6 +270,7 @@ static int go_on(lua_State *lua, int status, lua_KContext context)
     (void)status;
     (void)context;
     script_found_forget(lua);
+    script_line_log_settle(script_state_of(lua)->run->lines);
     lua_pushvalue(lua, 1);
     lua_callk(lua, 0, 1, 0, asked);
     return asked(lua, LUA_OK, 0);

@@ -202,6 +202,7 @@ static int call_auto(lua_State *lua)
         lease->sure_ns = deadline(world, lease, lease->sure_ns);
         lease->possible_ns = deadline(world, lease, lease->possible_ns);
         sim_client_lease_forget(world, lease->client, id);
+        script_line_log_stop_renewing(script_state_of(lua)->run->lines, id);
     }
     lease->is_auto = is_on;
     script_line_log_act(script_state_of(lua)->run->lines);

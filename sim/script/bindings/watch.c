@@ -28,6 +28,7 @@ struct watch {
     uint32_t taken; /* Events of the first batch that were handed out. */
     bool is_over;
     enum base_status status; /* Why it is over. */
+    uint32_t logged_wait; /* The last call of watch:next, for the diagnosis. */
 };
 
 struct watch_object {
@@ -231,15 +232,18 @@ static int end_next(lua_State *lua, int status, lua_KContext context)
     script_request_used(lua, &watch->request);
     const struct kv_event *event = peek(watch);
     if (event) {
+        script_line_log_end_watch(watch->run->lines, watch->logged_wait, BASE_OK);
         log_event(watch, event);
         push_event(lua, event);
         take(watch);
         return 1;
     }
     if (watch->is_over) {
+        script_line_log_end_watch(watch->run->lines, watch->logged_wait, watch->status);
         return script_push_failure(lua, base_status_text(watch->status), false);
     }
     if (wait->is_late) {
+        script_line_log_end_watch(watch->run->lines, watch->logged_wait, BASE_TIMEOUT);
         return script_push_failure(lua, base_status_text(BASE_TIMEOUT), false);
     }
     return wait_next(lua, watch, wait->number); /* Another coroutine was faster. */
@@ -262,6 +266,7 @@ static int call_next(lua_State *lua)
     struct script_run *run = script_run_check(lua, "watch:next");
     uint64_t within_ns = UINT64_MAX;
     script_read_table(lua, 2, &path, keys, 1, &within_ns);
+    object->watch->logged_wait = script_line_log_begin_watch(run->lines, object->watch->client, &object->watch->request);
     bool is_bounded = within_ns != UINT64_MAX;
     return wait_next(lua, object->watch, is_bounded ? sim_world_now(run->world) + within_ns : UINT64_MAX);
 }

@@ -4,6 +4,7 @@
 #include "sim/base/private_values.h"
 #include "sim/base/text.h"
 #include "sim/script/diagnostics/operand.h"
+#include "sim/script/object.h"
 #include "sim/script/run/run.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/text.h"
@@ -273,7 +274,12 @@ static void add_chain(struct values *values, struct script_scanner *scanner, con
         end = field.end;
         *scanner = ahead;
     }
-    if (!lua_isfunction(lua, -1)) {
+    /* The cluster, and a client or watch that only receives a call, say nothing that the expression does not. */
+    struct script_scanner ahead = *scanner;
+    struct script_token next = script_scan(&ahead);
+    bool is_receiver =
+        script_token_is(&next, ":") && (is_client(lua, -1) || script_object_at(lua, -1, &script_watch_class));
+    if (!lua_isfunction(lua, -1) && !is_receiver && !script_object_at(lua, -1, &script_cluster_class)) {
         add_value(values, (struct base_bytes){base + first->start, end - first->start});
     }
     lua_settop(lua, top);

@@ -36,8 +36,21 @@ struct script_step {
     uint32_t task;      /* 0 for a callback of `at` or `when`. */
     uint32_t task_name; /* None for the main task. */
     uint32_t text;      /* For a statement, the names of the clients or tasks that it has started. */
+    uint32_t client;    /* Of a reply that is a client's row; else 0. */
     bool is_outside;    /* The task runs code of another file, so the statement is the one that spawned it. */
     bool has_failed;    /* The statement raised the run's failure, or the reply is an error. */
+};
+
+enum { SCRIPT_CLIENT_NAMES_MAX = 64, SCRIPT_CLIENT_NAME_BYTES = 16 };
+
+/* What a timeline calls the script's clients. Scripts, signatures and stored files keep their numbers. */
+struct script_client_names {
+    uint32_t count;
+    struct script_client_name {
+        uint32_t machine;
+        bool is_variable; /* The script has this very name for it. */
+        char text[SCRIPT_CLIENT_NAME_BYTES];
+    } items[SCRIPT_CLIENT_NAMES_MAX];
 };
 
 /* The arrays are borrowed. */

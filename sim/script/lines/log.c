@@ -4,7 +4,7 @@
 #include "sim/base/environment.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/script/lines/stack.h"
+#include "sim/script/lines/state.h"
 #include "sim/script/lines/statement.h"
 #include "sim/script/run/inputs.h"
 #include "sim/world/client/load_clients.h"
@@ -17,45 +17,24 @@
 
 enum { TEXT_BYTES = 240, STARTED_BYTES = 40, SECOND_NS = 1000000000, MILLISECOND_NS = 1000000 };
 
-struct task {
+struct script_logged_task {
     uint32_t origin;   /* The statement that spawned it, which also stands for its code in other files. */
     uint32_t name;     /* A text. */
     uint32_t workload; /* If a module has spawned it: the step that counts its requests. */
+    uint32_t caller;   /* If a built-in function has spawned it: the task that called that function. */
 };
 
-struct workload {
+struct script_logged_workload {
     uint32_t step;
     uint64_t ok_count, failed_count, unknown_count;
     uint64_t last_ns;
 };
 
-struct open_call {
+struct script_logged_call {
     uint64_t number;
     sim_machine_number client;
     struct sim_cause cause;
     uint64_t sent_ns;
-};
-
-struct script_line_log {
-    struct sim_sink sink;
-    struct script_run *run;
-    struct script_statements statements;
-    bool has_steps;
-    struct script_step *steps;
-    uint32_t step_count, step_capacity;
-    uint32_t main_statement; /* The statement of the main task's latest step. */
-
-    struct task *tasks; /* By number. */
-    uint32_t task_count, task_capacity;
-    uint32_t named_count;
-    struct workload *workloads;
-    uint32_t workload_count, workload_capacity;
-    struct open_call *calls;
-    uint32_t call_count, call_capacity;
-
-    struct sim_cause lenders[SIM_NUMBER_MAX + 1]; /* For whom each client makes its own requests. */
-    uint64_t last_error_ns;                       /* The last error of the script's requests. */
-    struct sim_reply_source last_received;        /* By any client. */
 };
 
 /* --- steps --- */
@@ -83,9 +62,9 @@ static bool is_in_callback(const struct script_line_log *log)
     return lua_getstack(log->run->state->lua, 0, &record) == 1;
 }
 
-static const struct task *current_task(const struct script_line_log *log)
+static const struct script_logged_task *current_task(const struct script_line_log *log)
 {
-    static const struct task unknown = {0};
+    static const struct script_logged_task unknown = {0};
     const struct script_task *task = log->run->current;
     if (!task || is_in_callback(log) || task->number >= log->task_count) {
         return &unknown;
@@ -117,11 +96,36 @@ static struct script_step current_step(const struct script_line_log *log, uint32
     return step;
 }
 
+uint32_t script_line_log_task(const struct script_line_log *log)
+{
+    if (current_task(log)->caller != 0) {
+        return current_task(log)->caller;
+    }
+    return current_step(log, 0).task;
+}
+
+struct script_position script_line_log_position(struct script_line_log *log)
+{
+    if (!log->has_steps) {
+        return (struct script_position){0};
+    }
+
+    struct script_position position = locate(log);
+    position.is_built_in |= position.statement == 0 && current_task(log)->caller != 0;
+    position.statement = current_step(log, position.statement).statement;
+    return position;
+}
+
 /* A step lasts until another begins. Returns what the script causes now. */
 static struct sim_cause act(struct script_line_log *log)
 {
     if (!log->has_steps) {
         return (struct sim_cause){.kind = SIM_CAUSE_INDIRECT};
+    }
+
+    uint32_t task = current_step(log, 0).task;
+    if (task != 0) {
+        script_client_search_look(&log->client_search, log->run->current->thread, task);
     }
 
     const struct script_position position = locate(log);
@@ -181,7 +185,7 @@ static uint32_t begin_workload(struct script_line_log *log)
     if (number != 0) {
         log->workloads = sim_grow(log->workloads, &log->workload_capacity, log->workload_count + 1,
                                   sizeof *log->workloads);
-        log->workloads[log->workload_count++] = (struct workload){.step = number};
+        log->workloads[log->workload_count++] = (struct script_logged_workload){.step = number};
     }
     return number;
 }
@@ -189,7 +193,7 @@ static uint32_t begin_workload(struct script_line_log *log)
 static void count_reply(struct script_line_log *log, uint32_t step, const struct sim_event *reply)
 {
     for (uint32_t slot = 0; slot < log->workload_count; slot++) {
-        struct workload *workload = &log->workloads[slot];
+        struct script_logged_workload *workload = &log->workloads[slot];
         if (workload->step != step) {
             continue;
         }
@@ -205,11 +209,11 @@ static void count_reply(struct script_line_log *log, uint32_t step, const struct
     }
 }
 
-static void describe_workload(struct script_line_log *log, const struct workload *workload)
+static void describe_workload(struct script_line_log *log, const struct script_logged_workload *workload)
 {
     uint64_t open_count = 0;
     uint64_t last_ns = workload->last_ns;
-    for (const struct open_call *call = log->calls; call < log->calls + log->call_count; call++) {
+    for (const struct script_logged_call *call = log->calls; call < log->calls + log->call_count; call++) {
         if (call->cause.kind == SIM_CAUSE_WORKLOAD && call->cause.step == workload->step) {
             open_count++;
             if (call->sent_ns > last_ns) {
@@ -242,7 +246,7 @@ static void describe_workload(struct script_line_log *log, const struct workload
 
 /* --- events --- */
 
-static bool is_script_running(const struct script_line_log *log)
+bool script_line_log_is_running(const struct script_line_log *log)
 {
     return log->run->current || is_in_callback(log);
 }
@@ -251,13 +255,19 @@ static struct sim_cause cause_of_request(struct script_line_log *log, const stru
 {
     assert(request->machine <= SIM_NUMBER_MAX);
     const struct sim_cause lender = log->lenders[request->machine];
-    if (lender.kind == SIM_CAUSE_WORKLOAD || !is_script_running(log)) {
+    if (lender.kind == SIM_CAUSE_WORKLOAD || !script_line_log_is_running(log)) {
         return lender;
     }
 
     /* The cluster's own client reads only for a wait such as c:await_healthy. Its other requests are an operator's. */
     struct sim_cause cause = act(log);
-    if (request->machine == log->run->admin && request->fields[1] == WIRE_KV) {
+    const struct script_lock_call *lock = script_questions_lock_call(log);
+    if (request->machine == log->run->admin && log->has_steps) {
+        script_client_search_add_operator(&log->client_search, request->machine);
+    }
+    if (lock && lock->verb != SCRIPT_ELECT && cause.step != 0 && cause.kind != SIM_CAUSE_WORKLOAD) {
+        cause.kind = SIM_CAUSE_LOCK;
+    } else if (request->machine == log->run->admin && request->fields[1] == WIRE_KV) {
         cause.kind = SIM_CAUSE_NONE;
     } else if (request->machine == log->run->admin) {
         cause.kind = SIM_CAUSE_INDIRECT;
@@ -271,7 +281,7 @@ static struct sim_cause begin_call(struct script_line_log *log, const struct sim
     if (cause.kind != SIM_CAUSE_NONE) {
         log->calls = sim_grow(log->calls, &log->call_capacity, log->call_count + 1, sizeof *log->calls);
         log->calls[log->call_count++] =
-            (struct open_call){request->fields[0], request->machine, cause, request->time_ns};
+            (struct script_logged_call){request->fields[0], request->machine, cause, request->time_ns};
     }
     return cause;
 }
@@ -289,7 +299,7 @@ static struct sim_cause end_call(struct script_line_log *log, const struct sim_e
 
     if (cause.kind == SIM_CAUSE_WORKLOAD) {
         count_reply(log, cause.step, reply);
-    } else if (cause.kind != SIM_CAUSE_NONE && reply->fields[1] != BASE_OK) {
+    } else if (cause.kind != SIM_CAUSE_NONE && cause.kind != SIM_CAUSE_LOCK && reply->fields[1] != BASE_OK) {
         log->last_error_ns = reply->time_ns;
     }
     return cause;
@@ -316,7 +326,7 @@ static void take_event(void *context, const struct sim_event *event)
         cause = begin_call(log, event);
     } else if (event->kind == SIM_EVENT_RETURN) {
         cause = end_call(log, event);
-    } else if (is_script_running(log)) {
+    } else if (script_line_log_is_running(log)) {
         cause = act(log);
     }
     if (event->kind == SIM_EVENT_RECEIVE_STREAM && event->machine > SIM_MEMBERS_MAX) {
@@ -334,7 +344,15 @@ static void take_event(void *context, const struct sim_event *event)
         log->steps[step_count].event = event->number;
     }
     cause.line = line_of(log, cause);
+    cause.is_requested = event->kind == SIM_EVENT_REVOCATION &&
+                         diagnosis_is_revocation_requested(log->diagnosis, (int64_t)event->fields[0]);
     log->sink.recorder->cause = cause;
+
+    diagnosis_take_event(log->diagnosis, event, cause);
+    if (event->kind == SIM_EVENT_INVOKE && script_line_log_is_running(log) &&
+        cause.kind != SIM_CAUSE_WORKLOAD) {
+        script_questions_note_request(log, event);
+    }
 }
 
 /* --- the script's calls --- */
@@ -357,10 +375,15 @@ void script_line_log_act(struct script_line_log *log)
 
 void script_line_log_fail(struct script_line_log *log)
 {
-    struct script_step *step = log ? act_in_statement(log) : NULL;
+    if (!log) {
+        return;
+    }
+
+    struct script_step *step = act_in_statement(log);
     if (step) {
         step->has_failed = true;
     }
+    script_questions_note_failure(log);
 }
 
 static void add_started(struct script_line_log *log, const char *name)
@@ -392,6 +415,9 @@ void script_line_log_client(struct script_line_log *log, sim_machine_number clie
         (void)snprintf(name, sizeof name, "c%" PRIu32, sim_client_number(client));
         add_started(log, name);
     }
+    if (log && log->has_steps && !locate(log).is_built_in) {
+        script_client_search_add(&log->client_search, client, script_line_log_task(log));
+    }
 }
 
 void script_line_log_member(struct script_line_log *log, sim_machine_number member)
@@ -400,19 +426,6 @@ void script_line_log_member(struct script_line_log *log, sim_machine_number memb
         char name[SCRIPT_TASK_NAME_BYTES];
         (void)snprintf(name, sizeof name, "m%" PRIu32, member);
         add_started(log, name);
-    }
-}
-
-void script_line_log_lend(struct script_line_log *log, sim_machine_number client)
-{
-    assert(client <= SIM_NUMBER_MAX);
-    if (!log) {
-        return;
-    }
-
-    log->lenders[client] = act(log);
-    if (log->lenders[client].kind == SIM_CAUSE_WORKLOAD) { /* The script may use this client too. */
-        log->lenders[client] = (struct sim_cause){0};
     }
 }
 
@@ -484,8 +497,9 @@ void script_line_log_spawn(struct script_line_log *log, const struct script_task
         return;
     }
 
+    script_questions_note_spawn(log, task);
     const struct script_position position = locate(log);
-    struct task own = {.origin = current_step(log, position.statement).statement};
+    struct script_logged_task own = {.origin = current_step(log, position.statement).statement};
     if (position.statement != 0 && position.is_direct) {
         own.name = name_task(log, task);
         char name[2 * SCRIPT_TASK_NAME_BYTES];
@@ -493,27 +507,34 @@ void script_line_log_spawn(struct script_line_log *log, const struct script_task
         add_started(log, name);
     } else {
         own.workload = begin_workload(log);
+        own.caller = position.is_built_in ? script_line_log_task(log) : 0;
     }
 
     log->tasks = sim_grow(log->tasks, &log->task_capacity, (uint32_t)task->number + 1, sizeof own);
     while (log->task_count < task->number) {
-        log->tasks[log->task_count++] = (struct task){0};
+        log->tasks[log->task_count++] = (struct script_logged_task){0};
     }
     log->tasks[log->task_count++] = own;
 }
 
-const char *script_line_log_task_name(const struct script_line_log *log, const struct script_task *task)
+void script_line_log_add_reply(struct script_line_log *log, uint32_t client, bool is_error, const char *text)
 {
-    if (!log || task->number >= log->task_count || log->tasks[task->number].name == 0) {
-        return NULL;
+    const struct script_step *own = act_in_statement(log);
+    if (!own) {
+        return;
     }
-    return log->statements.texts + log->tasks[task->number].name;
+
+    struct script_step reply = *own;
+    reply.kind = SCRIPT_STEP_REPLY;
+    reply.text = script_statements_add_text(&log->statements, text);
+    reply.client = client;
+    reply.has_failed = is_error;
+    (void)add_step(log, reply);
 }
 
 void script_line_log_reply(struct script_line_log *log, bool is_error, const char *format, ...)
 {
-    const struct script_step *own = log ? act_in_statement(log) : NULL;
-    if (!own) {
+    if (!log || !log->has_steps) {
         return;
     }
 
@@ -523,17 +544,19 @@ void script_line_log_reply(struct script_line_log *log, bool is_error, const cha
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     sim_environment_hide_in(text, sizeof text, SIM_HIDE_LONG);
-
-    struct script_step reply = *own;
-    reply.kind = SCRIPT_STEP_REPLY;
-    reply.text = script_statements_add_text(&log->statements, text);
-    reply.has_failed = is_error;
-    (void)add_step(log, reply);
+    script_line_log_add_reply(log, 0, is_error, text);
 }
 
 void script_line_log_error(struct script_line_log *log, const char *call, const char *code)
 {
-    if (log && log->last_error_ns != sim_world_now(log->run->world)) {
+    if (!log) {
+        return;
+    }
+
+    const struct script_lock_call *lock = script_questions_lock_call(log);
+    bool has_own_row = lock && lock->verb != SCRIPT_ELECT;
+    log->returned_error_ns = sim_world_now(log->run->world);
+    if (!has_own_row && log->last_error_ns != log->returned_error_ns) {
         script_line_log_reply(log, true, "%s ← %s", call, code);
     }
 }
@@ -556,6 +579,7 @@ struct script_line_log *script_line_log_new(struct script_run *run)
     log->has_steps = !script_scenario_is_any_fuzzer(run->scenario) || run->options->prompt;
     log->last_error_ns = UINT64_MAX;
     script_statements_init(&log->statements);
+    script_questions_open(log);
     sim_recorder_add(sim_world_recorder(run->world), &log->sink);
     return log;
 }
@@ -563,6 +587,7 @@ struct script_line_log *script_line_log_new(struct script_run *run)
 void script_line_log_free(struct script_line_log *log)
 {
     if (log) {
+        script_questions_close(log);
         script_statements_release(&log->statements);
         free(log->steps);
         free(log->tasks);
@@ -575,6 +600,11 @@ void script_line_log_free(struct script_line_log *log)
 uint32_t script_line_log_step_count(const struct script_line_log *log)
 {
     return log ? log->step_count : 0;
+}
+
+void script_line_log_name_clients(const struct script_line_log *log, struct script_client_names *out)
+{
+    script_client_search_finish(&log->client_search, out);
 }
 
 struct script_lines script_line_log_read(struct script_line_log *log)

@@ -9,6 +9,9 @@
 #include "sim/script/lines/lines.h"
 #include "sim/script/run/run.h"
 
+struct check_finding;
+struct diagnosis_chain;
+struct script_class;
 struct sim_load;
 
 /* A log that would grow beyond this gives up its steps. */
@@ -25,8 +28,6 @@ void script_line_log_act(struct script_line_log *log);
 void script_line_log_fail(struct script_line_log *log);
 void script_line_log_client(struct script_line_log *log, sim_machine_number client);
 void script_line_log_member(struct script_line_log *log, sim_machine_number member);
-/* The client will make requests for the statement by itself, as for a lock. */
-void script_line_log_lend(struct script_line_log *log, sim_machine_number client);
 void script_line_log_load(struct script_line_log *log, const struct sim_load *load);
 /* The task's function is at the bottom of its stack. */
 void script_line_log_spawn(struct script_line_log *log, const struct script_task *task);
@@ -38,8 +39,38 @@ void script_line_log_error(struct script_line_log *log, const char *call, const 
 /* The member from which the client has received a message at this instant, or 0. */
 uint32_t script_line_log_sender(const struct script_line_log *log, sim_machine_number client);
 
-/* Returns NULL unless a statement of the scenario has spawned the task. */
-const char *script_line_log_task_name(const struct script_line_log *log, const struct script_task *task);
+/* --- for the diagnosis; see observations.h --- */
+
+enum script_lock_verb { SCRIPT_LOCK, SCRIPT_UNLOCK, SCRIPT_ELECT };
+
+/* The script reads a field of an object, or looks up a method. `log` is not NULL. */
+void script_line_log_access(struct script_line_log *log, const struct script_class *class, const void *object,
+                            const char *name);
+/* The task waits for an event of a watch. The result is for script_line_log_end_watch. */
+uint32_t script_line_log_begin_watch(struct script_line_log *log, sim_machine_number client,
+                                     const struct wire_request *request);
+void script_line_log_end_watch(struct script_line_log *log, uint32_t call, enum base_status status);
+void script_line_log_stop_renewing(struct script_line_log *log, int64_t lease);
+
+/* The requests between these two belong to one call, which has one row. `error` is NULL if it has succeeded. */
+void script_line_log_begin_lock(struct script_line_log *log, enum script_lock_verb verb,
+                                sim_machine_number client, struct base_bytes name);
+void script_line_log_queue_lock(struct script_line_log *log, int64_t lease);
+void script_line_log_end_lock(struct script_line_log *log, struct base_bytes name, const char *error,
+                              int64_t revision);
+
+/* An assertion has held, or a poll begins again. */
+void script_line_log_settle(struct script_line_log *log);
+/* This condition has failed. */
+void script_line_log_assert(struct script_line_log *log, const struct script_source *source,
+                            struct base_bytes condition);
+
+/* --- the end --- */
+
+/* `log` is not NULL in these two. */
+void script_line_log_diagnose(const struct script_line_log *log, const struct check_finding *finding,
+                              struct diagnosis_chain *chain);
+void script_line_log_name_clients(const struct script_line_log *log, struct script_client_names *out);
 
 void script_line_log_end(struct script_line_log *log);
 

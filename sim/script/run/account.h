@@ -9,6 +9,7 @@
 #include "core/base/bytes.h"
 #include "sim/check/client/last_lease.h"
 #include "sim/script/lines/lines.h"
+#include "sim/world/diagnosis/reason.h"
 #include "sim/world/faults/spans.h"
 
 struct script_run;
@@ -60,9 +61,10 @@ struct script_account {
     struct script_landmarks landmarks;
     struct script_lapse lapses[SCRIPT_LAPSES_MAX];
     uint32_t lapse_count;
-    uint64_t socket_buffer_bytes; /* Of a server. */
-    uint64_t end_ns;
-    char waiting[512];                                /* What was still open then: see waiting.h. */
+    struct diagnosis_chain diagnosis; /* Of the run's finding; empty without one. */
+    struct script_client_names client_names;
+    char system[128];                                 /* The target's name. */
+    char quorums[512];                                /* As the run has declared them, or "". */
     bool has_all_faults;                              /* False if the run had more than its record holds. */
     uint32_t step_count, statement_count, text_bytes; /* The sizes of the arrays that follow the periods. */
     uint32_t period_count;

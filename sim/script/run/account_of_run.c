@@ -3,11 +3,13 @@
 #include "sim/script/run/account.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/finding/finding.h"
 #include "sim/script/lines/log.h"
-#include "sim/script/run/waiting.h"
+#include "sim/target/target.h"
 #include "sim/world/programs/application.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 
 static bool has_lapse(const struct script_account *account, uint32_t app)
@@ -40,6 +42,18 @@ static void add_lapses(const struct sim_world *world, struct script_account *acc
     }
 }
 
+static void add_diagnosis(const struct script_run *run, struct script_account *account)
+{
+    const struct check *check = sim_world_check(run->world);
+    const struct check_violation *violation = check_first(check);
+    if (!violation) {
+        violation = check_first_known(check);
+    }
+    if (violation) {
+        script_line_log_diagnose(run->lines, check_finding_of(check, violation), &account->diagnosis);
+    }
+}
+
 static void *append(void *at, const void *data, size_t size)
 {
     if (size > 0) {
@@ -59,9 +73,12 @@ struct script_account *script_account_of_run(const struct script_run *run)
                                   .text_bytes = lines.text_bytes};
     const struct sim_fault_span *periods = sim_fault_periods(run->world, &head.period_count);
     add_lapses(run->world, &head);
-    head.socket_buffer_bytes = sim_world_options(run->world)->cluster.socket_buffer_bytes;
-    head.end_ns = sim_world_now(run->world);
-    script_waiting_list(run, head.waiting);
+    script_line_log_name_clients(run->lines, &head.client_names);
+    add_diagnosis(run, &head);
+
+    const struct sim_options *options = sim_world_options(run->world);
+    (void)snprintf(head.system, sizeof head.system, "%s", sim_target_or_default(options->target)->name);
+    (void)snprintf(head.quorums, sizeof head.quorums, "%s", options->cluster.quorums);
 
     struct script_account *account = sim_allocate(script_account_size(&head));
     *account = head;

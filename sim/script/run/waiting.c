@@ -2,13 +2,12 @@
 #include "sim/script/run/waiting.h"
 
 #include "sim/base/text.h"
-#include "sim/script/lines/log.h"
 #include "sim/world/client/open_requests.h"
 
 #include <stdio.h>
 #include <string.h>
 
-enum { TASKS_BYTES_MAX = 400, LISTED_TASKS_MAX = 4 };
+enum { TASKS_BYTES_MAX = 400 };
 
 static void add_task(const struct script_task *task, const char *lead, char text[SCRIPT_WAITING_BYTES])
 {
@@ -41,26 +40,4 @@ void script_waiting_describe(const struct script_run *run, const char *why, char
     if (run->tasks) {
         sim_open_requests_describe(run->world, run->admin, text, SCRIPT_WAITING_BYTES);
     }
-}
-
-void script_waiting_list(const struct script_run *run, char text[SCRIPT_WAITING_BYTES])
-{
-    text[0] = '\0';
-    uint32_t count = 0;
-    for (const struct script_task *task = run->tasks; task; task = task->next) {
-        const char *name = script_line_log_task_name(run->lines, task);
-        bool is_blocked = task->wait.is_waiting && !task->wait.is_sleep;
-        if (!name || !task->is_in_scenario || !is_blocked || ++count > LISTED_TASKS_MAX) {
-            continue;
-        }
-
-        sim_text_append_item(text, SCRIPT_WAITING_BYTES, "; ", "%s", name);
-        add_task(task, " in ", text);
-    }
-    if (count > LISTED_TASKS_MAX) {
-        sim_text_append(text, SCRIPT_WAITING_BYTES, "; %u more of the tasks",
-                        (unsigned)(count - LISTED_TASKS_MAX));
-    }
-
-    sim_open_requests_describe(run->world, run->admin, text, SCRIPT_WAITING_BYTES);
 }

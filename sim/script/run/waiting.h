@@ -1,4 +1,4 @@
-/* Lists what a run is still waiting for. The timeline and the messages of unfinished runs share the list. */
+/* Lists what a run is still waiting for. The messages of unfinished runs have the list. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_RUN_WAITING_H
 #define SIM_SCRIPT_RUN_WAITING_H
@@ -12,7 +12,5 @@ void script_waiting_describe_tasks(const struct script_run *run, const char *why
                                    char text[SCRIPT_WAITING_BYTES]);
 /* The same, followed by what the clients have open. */
 void script_waiting_describe(const struct script_run *run, const char *why, char text[SCRIPT_WAITING_BYTES]);
-/* The list alone, without the calls that a timeline shows anyway: those of `run`, and sleeps. It may be empty. */
-void script_waiting_list(const struct script_run *run, char text[SCRIPT_WAITING_BYTES]);
 
 #endif

@@ -5,6 +5,7 @@
  */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/trace/details.h"
+#include "sim/trace/listener.h"
 #include "sim/world/inside.h"
 
 #include "core/client/modes.h"
@@ -43,10 +44,11 @@ static bool lives_there(const struct sim_machine *machine, uint32_t endpoint)
            sim_machine_at(machine->world, member)->address == machine->as_client.endpoint_addresses[endpoint];
 }
 
-static void record_attempt(const struct sim_machine *machine, const struct wire_message *message)
+static void record_attempt(const struct sim_machine *machine, uint32_t member,
+                           const struct wire_message *message)
 {
     const struct sim_recorder *recorder = &machine->world->recorder;
-    if (!recorder->attempt) {
+    if (!recorder->attempt && !recorder->listener) {
         return;
     }
     struct sim_attempt attempt = {.time_ns = machine->world->now_ns,
@@ -61,7 +63,13 @@ static void record_attempt(const struct sim_machine *machine, const struct wire_
             attempt.call = call->number;
         }
     }
-    recorder->attempt(recorder->attempt_context, &attempt);
+
+    if (recorder->listener) {
+        recorder->listener->attempt(recorder->listener->context, &attempt, member);
+    }
+    if (recorder->attempt) {
+        recorder->attempt(recorder->attempt_context, &attempt);
+    }
 }
 
 static void client_send(void *context, uint32_t endpoint, uint64_t connection,
@@ -88,7 +96,7 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
         check_deserted(world->check, world->now_ns, member, machine->number,
                        world->now_ns - machine->as_client.notice_ns);
     }
-    record_attempt(machine, message);
+    record_attempt(machine, member, message);
     if (message->kind == WIRE_REQUEST) {
         sim_activity_sent(world, machine->number, &message->request);
     }
@@ -734,7 +742,7 @@ void sim_client_arrive(struct sim_machine *machine, const struct sim_frame *fram
         plant ? plant_received(plant, machine->number, frame->from, frame->connection, frame->message)
               : frame->message;
     if (message) {
-        record_attempt(machine, message);
+        record_attempt(machine, frame->from, message);
         if (message->kind == WIRE_RESPONSE) {
             sim_activity_received(machine->world, machine->number, &message->response);
             sim_recovery_note_attempt(machine->world, message->response.status);

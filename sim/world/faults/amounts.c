@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/disk/bandwidth.h"
 #include "sim/trace/call_text.h"
+#include "sim/trace/listener.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 #include "sim/world/network/retransmission.h"
@@ -202,6 +203,7 @@ static struct sim_fault_amount *set_until(struct place place, uint32_t aspect, c
         drop_ended(all, now_ns);
     }
     amount.serial = ++all->serial;
+    amount.line = sim_listener_line(&place.world->recorder);
     all->used_aspects |= UINT64_C(1) << aspect;
     all->items = sim_grow(all->items, &all->capacity, all->count + 1, sizeof amount);
     all->items[all->count] = amount;

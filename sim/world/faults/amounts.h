@@ -22,6 +22,7 @@ struct sim_fault_amount {
     char text[SIM_FAULT_AMOUNT_BYTES]; /* "sync 30 ms"; may be empty. */
     bool is_repair; /* The network has returned to the rate that the scenario configured. */
     bool is_of_turn;
+    uint32_t line; /* As in an entry. */
 };
 
 struct sim_fault_amounts {

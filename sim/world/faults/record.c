@@ -2,6 +2,7 @@
 #include "sim/world/faults/record.h"
 
 #include "sim/base/memory.h"
+#include "sim/trace/listener.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/degrees.h"
 #include "sim/world/faults/patterns.h"
@@ -192,6 +193,7 @@ static void add(struct sim_world *world, struct sim_fault_entry entry)
     }
     entry.from_ns = world->now_ns;
     entry.event = world->recorder.count + 1;
+    entry.line = sim_listener_line(&world->recorder);
     entry.is_of_turn = record->is_in_turn;
     entry.down_ns = UINT64_MAX;
     if (entry.machine != 0 && !sim_machine_at(world, entry.machine)->is_alive) {

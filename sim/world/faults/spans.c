@@ -215,6 +215,11 @@ static const char *state_of(enum sim_fault_kind kind)
     return row->label;
 }
 
+void sim_fault_label(const struct sim_world *world, struct sim_fault_span *period)
+{
+    label(world, period, state_of(period->kind));
+}
+
 static const char *role_of(const struct sim_machine_set *set)
 {
     if (set->members != 0) {
@@ -336,7 +341,7 @@ const struct sim_fault_span *sim_fault_periods(const struct sim_world *world, ui
     *count = periods_of_entries(record, periods);
     *count += periods_of_amounts(&record->amounts, periods + *count);
     for (uint32_t slot = 0; slot < *count; slot++) {
-        label(world, &periods[slot], state_of(periods[slot].kind));
+        sim_fault_label(world, &periods[slot]);
     }
     *count += sim_turn_spans(world, periods + *count);
     return periods;

@@ -43,6 +43,8 @@ const struct sim_fault_span *sim_fault_spans(const struct sim_world *world, uint
  * ends when its amount changes. Periods include what the scenario configured, such as a lossy network. A turn is
  * one period, in place of its parts. */
 const struct sim_fault_span *sim_fault_periods(const struct sim_world *world, uint32_t *count);
+/* Writes the label of a period, from its kind, machines and amount. */
+void sim_fault_label(const struct sim_world *world, struct sim_fault_span *period);
 /* Writes a label that names roles instead of machines, and so suits every seed: "a member is paused". */
 void sim_fault_label_roles(struct sim_fault_span *period);
 /* False once the record has had to drop something. */

@@ -8,6 +8,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/account.h"
+#include "sim/campaign/timeline/client_names.h"
 #include "sim/campaign/timeline/holds.h"
 #include "sim/campaign/timeline/own_events.h"
 #include "sim/campaign/timeline/row_kind.h"
@@ -28,7 +29,7 @@ bool campaign_is_effect(const struct campaign_kept *row)
     const struct sim_event *event = &row->event;
     bool is_of_script = row->cause.kind != SIM_CAUSE_NONE;
     if (event->kind == SIM_EVENT_RETURN) {
-        return is_of_script && row->cause.kind != SIM_CAUSE_WORKLOAD;
+        return is_of_script && row->cause.kind != SIM_CAUSE_WORKLOAD && row->cause.kind != SIM_CAUSE_LOCK;
     }
     if (event->kind == SIM_EVENT_NOTE ||
         event->kind == SIM_EVENT_START) { /* Parameters, and the first boot. */
@@ -352,6 +353,14 @@ static void summarize_holds(struct campaign_items *items, const struct campaign_
 
 /* --- what only the script's log knows --- */
 
+/* Does the reply's statement fail right after it? */
+static bool fails_next(const struct script_lines *lines, uint32_t reply)
+{
+    const struct script_step *next = &lines->steps[reply + 1];
+    return reply + 1 < lines->step_count && next->kind == SCRIPT_STEP_STATEMENT && next->has_failed &&
+           next->statement == lines->steps[reply].statement;
+}
+
 static void add_steps(struct campaign_items *items, const struct campaign_story *timeline, uint32_t first)
 {
     const struct script_lines lines = script_account_lines(timeline->account);
@@ -365,12 +374,21 @@ static void add_steps(struct campaign_items *items, const struct campaign_story 
         const char *text = lines.texts + step->text;
         struct campaign_item *item =
             add_item(items,
-                     (struct campaign_event){.time_ns = step->time_ns, .text = campaign_text_copy(text)},
+                     (struct campaign_event){.time_ns = step->time_ns,
+                                             .machine = step->client,
+                                             .text = campaign_text_copy(text)},
                      step->kind == SCRIPT_STEP_REPLY ? CAMPAIGN_ITEM_REPEATS : CAMPAIGN_ITEM_FIXED);
         item->order = campaign_order_of_step(step);
         item->cause = (struct sim_cause){.kind = SIM_CAUSE_INDIRECT, .step = slot + 1};
         item->shape = step->has_failed;
         item->content = sim_bulk_hash(0, base_bytes_of(text));
+        if (step->client != 0) { /* A call of cli:lock or cli:unlock. */
+            item->row.number = step->event - 1;
+            bool is_violation = timeline->judge == CHECK_LOCK && step->time_ns == timeline->until_ns;
+            item->row.is_marked = is_violation || (step->has_failed && fails_next(&lines, slot));
+            item->class = item->row.is_marked ? CAMPAIGN_ITEM_FIXED : item->class;
+            item->shape = item->shape << 8 | (uint8_t)text[0];
+        }
     }
 }
 
@@ -437,6 +455,22 @@ static bool is_violating_reply(const struct campaign_story *timeline, const stru
            kept->event.time_ns == timeline->until_ns && kept->cause.kind == SIM_CAUSE_WORKLOAD;
 }
 
+/* The texts of faults are Faultline's own, so a word such as c2 in them is a client. */
+static void name_clients(struct campaign_items *items, const struct script_client_names *names)
+{
+    for (struct campaign_item *item = items->all; item < items->all + items->count; item++) {
+        if (item->class == CAMPAIGN_ITEM_FAULT && item->row.machine == 0) {
+            item->row.text = campaign_client_names_rewrite(names, item->row.text);
+        }
+
+        char *list = campaign_client_names_list(names, item->machines, false);
+        if (strlen(list) < sizeof item->machines) {
+            memcpy(item->machines, list, strlen(list) + 1);
+        }
+        free(list);
+    }
+}
+
 void campaign_items_collect(struct campaign_items *items, const struct campaign_story *timeline,
                             struct campaign_story_place start)
 {
@@ -460,6 +494,7 @@ void campaign_items_collect(struct campaign_items *items, const struct campaign_
     summarize_holds(items, timeline);
     add_periods(items, timeline, start);
     add_steps(items, timeline, start.step_count);
+    name_clients(items, &timeline->account->client_names);
     sort(items);
 }
 

@@ -2,6 +2,7 @@
 #include "sim/campaign/timeline/script/print.h"
 
 #include "sim/base/console.h"
+#include "sim/campaign/timeline/row_kind.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -34,8 +35,8 @@ static void print_row(const struct campaign_event *row, const char *line, int in
     if (row->machine == 0) {
         (void)sim_console_print(out, columns + LEVEL_COLUMNS, "%s%s", lead, row->text);
     } else {
-        (void)sim_console_print(out, columns + LEVEL_COLUMNS, "%s%-*s %s", lead, MEMBER_COLUMNS, row->member,
-                                row->text);
+        (void)sim_console_print(out, columns + LEVEL_COLUMNS, "%s%-*s %s", lead, MEMBER_COLUMNS,
+                                campaign_row_name(row), row->text);
     }
 }
 

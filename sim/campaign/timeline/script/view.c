@@ -11,6 +11,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/text_stream.h"
+#include "sim/campaign/timeline/client_names.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/script/folding.h"
 
@@ -38,6 +39,7 @@ struct view {
     const struct script_lines *lines;
     const struct campaign_items *items;
     const struct campaign_service_names *services;
+    const struct script_client_names *clients; /* NULL if a comment gives the number of each new client. */
     enum campaign_folding folding;
     struct execution *executions; /* By step. */
     uint32_t *shown_in_round;     /* By statement; 0 if never. */
@@ -62,8 +64,7 @@ static const struct script_statement *statement_at(const struct view *view, uint
 /* Takes the text. */
 static struct campaign_event *add_row(struct view *view, struct campaign_event row)
 {
-    view->rows =
-        sim_grow(view->rows, &view->capacity, view->count + 3, sizeof row); /* Two last rows follow. */
+    view->rows = sim_grow(view->rows, &view->capacity, view->count + 1, sizeof row);
     view->rows[view->count] = row;
     return &view->rows[view->count++];
 }
@@ -215,7 +216,11 @@ static void add_step(struct view *view, uint32_t number)
     }
     bool has_started_some = step->kind == SCRIPT_STEP_STATEMENT && step->text != 0;
     if (has_started_some && execution->row != 0 && execution->first_step == number) {
-        add_comment(view, execution, ", ", view->lines->texts + step->text);
+        char *started = campaign_client_names_list(view->clients, view->lines->texts + step->text, true);
+        if (started[0] != '\0') {
+            add_comment(view, execution, ", ", started);
+        }
+        free(started);
     }
 }
 
@@ -363,6 +368,7 @@ static struct view make_view(struct campaign_items *items, const struct script_l
     struct view view = {.lines = lines,
                         .items = items,
                         .services = range.services,
+                        .clients = range.shows_client_numbers ? NULL : range.clients,
                         .folding = folding,
                         .executions = campaign_alloc((lines->step_count + 1) * sizeof *view.executions),
                         .shown_in_round = campaign_alloc((lines->statement_count + 1) * sizeof(uint32_t)),

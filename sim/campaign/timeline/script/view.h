@@ -10,14 +10,15 @@ enum { CAMPAIGN_VIEW_ROWS_USUAL = 80, CAMPAIGN_VIEW_ROWS_MAX = 160 };
 
 struct campaign_view_range {
     const struct campaign_service_names *services; /* For the comments of statements; may be NULL. */
+    const struct script_client_names *clients;     /* Likewise. */
+    bool shows_client_numbers;                     /* A checker's message calls clients by those. */
     uint32_t first_step;                           /* The slot of the first step that is shown. */
     uint64_t until_ns;
     bool shows_final_checks; /* Otherwise they have one row. */
     size_t rows_max;
 };
 
-/* Returns NULL if the view would have too many rows. Otherwise the rows are for campaign_events_free, and have room for
- * one more. */
+/* Returns NULL if the view would have too many rows. Otherwise the rows are for campaign_events_free. */
 struct campaign_event *campaign_view_rows(struct campaign_items *items, const struct script_lines *lines,
                                           struct campaign_view_range range, size_t *count);
 

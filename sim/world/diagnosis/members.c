@@ -1,0 +1,542 @@
+/* Keeps each member's states, and answers why a member does not work or lags: it is down or paused, waits for its disk,
+ * is cut off, or belongs to another cluster. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
+#include "sim/trace/quoted_text.h"
+#include "sim/world/diagnosis/journal.h"
+#include "sim/world/inside.h"
+
+#include <assert.h>
+#include <string.h>
+
+enum { KEPT_DISK_WAIT_NS = 20000000 };
+
+/* --- recording --- */
+
+/* A write and its sync wait together, and a process that waits again at once has never stopped waiting. */
+static void take_disk_wait(struct diagnosis *diagnosis, const struct sim_event *done)
+{
+    struct diagnosis_member *member = &diagnosis->members[done->machine];
+    uint64_t took_ns = (uint64_t)sim_world_recorder(diagnosis->world)->span_ns;
+    if (took_ns < KEPT_DISK_WAIT_NS || !diagnosis_has_room(diagnosis, member->disk_waits.count)) {
+        return;
+    }
+
+    const struct diagnosis_period wait = {done->time_ns - took_ns, done->time_ns};
+    member->disk_waits.items = sim_grow(member->disk_waits.items, &member->disk_waits.capacity,
+                                        member->disk_waits.count + 1, sizeof wait);
+    member->disk_waits.items[member->disk_waits.count++] = wait;
+}
+
+static void take_start(struct diagnosis *diagnosis, const struct sim_machine *machine,
+                       struct diagnosis_state *state, uint32_t line)
+{
+    *state = (struct diagnosis_state){.from_ns = state->from_ns,
+                                      .has_started = true,
+                                      .is_up = true,
+                                      .started_ns = state->from_ns,
+                                      .started_line = line,
+                                      .term = state->term,
+                                      .member_id = state->member_id,
+                                      .configuration = state->configuration};
+    const char *token =
+        machine->as_member.boot.token ? machine->as_member.boot.token : machine->options.token;
+    state->token = diagnosis_copy_text(diagnosis, base_bytes_of(token));
+    if (machine->as_member.restore) {
+        state->start = DIAGNOSIS_START_RESTORED;
+    } else if (machine->as_member.is_forced) {
+        state->start = DIAGNOSIS_START_FORCED;
+    }
+}
+
+/* Returns false if the event changes no state. */
+static bool apply_event(struct diagnosis *diagnosis, const struct sim_event *event, uint32_t line,
+                        struct diagnosis_state *state)
+{
+    enum sim_event_kind kind = event->kind;
+    if (kind == SIM_EVENT_START || kind == SIM_EVENT_RESTART) {
+        take_start(diagnosis, sim_machine_at(diagnosis->world, event->machine), state, line);
+    } else if (kind == SIM_EVENT_CRASH || kind == SIM_EVENT_POWER_OFF || kind == SIM_EVENT_STOPPED) {
+        if (kind == SIM_EVENT_STOPPED) {
+            state->last_words = diagnosis_copy_text(diagnosis, event->text);
+            state->has_stopped_cleanly =
+                sim_machine_at(diagnosis->world, event->machine)->end == MEMBER_END_STOPPED;
+        }
+        state->is_up = false;
+        state->is_paused = false;
+        state->role = RAFT_FOLLOWER;
+        state->leader_id = 0;
+    } else if (kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_RESUME) {
+        state->is_paused = kind == SIM_EVENT_PAUSE;
+    } else if (kind == SIM_EVENT_WIPE) {
+        state->configuration = NULL;
+        state->term = 0;
+    } else if (kind == SIM_EVENT_IDENTITY) {
+        state->cluster_id = event->fields[0];
+        state->member_id = event->fields[1];
+    } else if (kind == SIM_EVENT_ROLE && state->is_up) {
+        state->role = (enum raft_role)event->fields[0];
+        state->term = event->fields[1];
+        state->leader_id = event->fields[2];
+    } else if (kind == SIM_EVENT_CONFIGURATION) {
+        struct raft_conf_state *copy = base_arena_alloc(&diagnosis->arena, sizeof *copy);
+        *copy = *sim_world_recorder(diagnosis->world)->configuration;
+        state->configuration = copy;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+void diagnosis_take_member(struct diagnosis *diagnosis, const struct sim_event *event, uint32_t line)
+{
+    if (event->kind == SIM_EVENT_DISK_DONE) {
+        take_disk_wait(diagnosis, event);
+        return;
+    }
+
+    struct diagnosis_member *member = &diagnosis->members[event->machine];
+    struct diagnosis_state state = *diagnosis_state_at(diagnosis, event->machine, event->time_ns);
+    state.from_ns = event->time_ns;
+    if (diagnosis_has_room(diagnosis, member->states.count) && apply_event(diagnosis, event, line, &state)) {
+        member->states.items =
+            sim_grow(member->states.items, &member->states.capacity, member->states.count + 1, sizeof state);
+        member->states.items[member->states.count++] = state;
+    }
+}
+
+/* --- states --- */
+
+uint32_t diagnosis_member_of(const struct diagnosis *diagnosis, uint64_t id)
+{
+    uint32_t member = sim_member_of(diagnosis->world, id);
+    for (uint32_t added = 1; member == 0 && id != 0 && added <= sim_member_count(diagnosis->world); added++) {
+        if (sim_machine_at(diagnosis->world, added)->as_member.member_id == id) {
+            member = added;
+        }
+    }
+    return member;
+}
+
+const struct diagnosis_state *diagnosis_state_at(const struct diagnosis *diagnosis, uint32_t member,
+                                                 uint64_t time_ns)
+{
+    static const struct diagnosis_state unstarted = {0};
+    assert(member >= 1 && member <= SIM_MEMBERS_MAX);
+    const struct diagnosis_member *own = &diagnosis->members[member];
+    for (uint32_t slot = own->states.count; slot-- > 0;) {
+        if (own->states.items[slot].from_ns <= time_ns) {
+            return &own->states.items[slot];
+        }
+    }
+    return &unstarted;
+}
+
+struct diagnosis_period
+diagnosis_period_of(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns,
+                    bool (*are_alike)(const struct diagnosis_state *a, const struct diagnosis_state *b))
+{
+    const struct diagnosis_member *own = &diagnosis->members[member];
+    const struct diagnosis_state *state = diagnosis_state_at(diagnosis, member, time_ns);
+    assert(state->has_started);
+
+    const struct diagnosis_state *first = state;
+    while (first > own->states.items && are_alike(first - 1, state)) {
+        first--;
+    }
+    for (const struct diagnosis_state *next = state + 1; next < own->states.items + own->states.count;
+         next++) {
+        if (!are_alike(next, state)) {
+            return (struct diagnosis_period){first->from_ns, next->from_ns};
+        }
+    }
+    return (struct diagnosis_period){first->from_ns, DIAGNOSIS_NEVER};
+}
+
+/* --- a member that does not work --- */
+
+static bool find_disk_wait(const struct diagnosis_inquiry *inquiry, uint32_t member, uint64_t time_ns,
+                           struct diagnosis_period *out)
+{
+    const struct diagnosis_member *own = &inquiry->journal->members[member];
+    for (uint32_t slot = 0; slot < own->disk_waits.count; slot++) {
+        *out = own->disk_waits.items[slot];
+        if (out->from_ns <= time_ns && time_ns <= out->to_ns &&
+            out->to_ns - out->from_ns >= inquiry->short_ns) {
+            return true;
+        }
+    }
+
+    struct sim_world *world = inquiry->journal->world;
+    *out = (struct diagnosis_period){sim_disk_waiting_since(sim_machine_at(world, member)->disk),
+                                     DIAGNOSIS_NEVER};
+    if (out->from_ns > time_ns) {
+        return false;
+    }
+    uint64_t waited_ns = inquiry->chain->time_ns - out->from_ns;
+    return waited_ns >= inquiry->short_ns && waited_ns >= KEPT_DISK_WAIT_NS;
+}
+
+bool diagnosis_is_stuck(const struct diagnosis_inquiry *inquiry, uint32_t member, uint64_t time_ns)
+{
+    const struct diagnosis_state *state = diagnosis_state_at(inquiry->journal, member, time_ns);
+    struct diagnosis_period wait;
+    return !state->is_up || state->is_paused || find_disk_wait(inquiry, member, time_ns, &wait);
+}
+
+static bool are_equally_up(const struct diagnosis_state *a, const struct diagnosis_state *b)
+{
+    return a->is_up == b->is_up && a->started_ns == b->started_ns;
+}
+
+static bool explain_disk_loss(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                              struct diagnosis_period period)
+{
+    for (uint32_t slot = inquiry->journal->marks.count; slot-- > 0;) {
+        const struct diagnosis_mark *mark = &inquiry->journal->marks.items[slot];
+        if (mark->kind != SIM_EVENT_DISK_LOST || mark->machine != member || mark->time_ns > period.to_ns ||
+            mark->time_ns < period.from_ns) {
+            continue;
+        }
+
+        uint32_t loss = diagnosis_add(inquiry, parent,
+                                      (struct diagnosis_reason){.kind = DIAGNOSIS_DISK_LOSS,
+                                                                .machine = member,
+                                                                .from_ns = mark->time_ns},
+                                      NULL);
+        if (loss != 0) {
+            (void)diagnosis_explain_faults(inquiry, loss, member, SIM_HINDERS_PROCESS, SIM_DEGREE_BLOCKS,
+                                           (struct diagnosis_period){mark->time_ns, mark->time_ns});
+        }
+        return true;
+    }
+    return false;
+}
+
+/* The start of the incarnation before the one that began then, or 0. */
+static uint64_t previous_start_ns(const struct diagnosis *diagnosis, uint32_t member, uint64_t started_ns)
+{
+    if (started_ns == 0) {
+        return 0;
+    }
+    return diagnosis_state_at(diagnosis, member, started_ns - 1)->started_ns;
+}
+
+/* Only the member's words can say which of these facts has made it exit, so they are asides. */
+static void explain_exit(struct diagnosis_inquiry *inquiry, uint32_t exit, uint32_t member,
+                         uint64_t exited_ns)
+{
+    const struct diagnosis *journal = inquiry->journal;
+    const struct diagnosis_state *state = diagnosis_state_at(journal, member, exited_ns);
+    const struct diagnosis_period life = {0, exited_ns};
+    uint32_t first = inquiry->chain->count;
+
+    const struct diagnosis_period since_last_life = {previous_start_ns(journal, member, state->started_ns),
+                                                     exited_ns};
+    bool is_known =
+        diagnosis_explain_by_request(inquiry, exit,
+                                     diagnosis_last_request(journal, WIRE_MEMBER_REMOVE, member, life));
+    is_known |= diagnosis_explain_restore(inquiry, exit, member, since_last_life) ||
+                diagnosis_explain_damage(inquiry, exit, member, life);
+    if (!is_known && !explain_disk_loss(inquiry, exit, member, since_last_life)) {
+        (void)diagnosis_explain_faults(inquiry, exit, member, SIM_HINDERS_PROCESS, SIM_DEGREE_DEGRADES,
+                                       (struct diagnosis_period){exited_ns, exited_ns});
+        if (state->started_line != 0) {
+            (void)diagnosis_explain_start(inquiry, exit, member, exited_ns);
+        }
+    }
+    diagnosis_mark_asides(inquiry, exit, first);
+}
+
+/* The acknowledged call that has added the member; or NULL. */
+static const struct diagnosis_call *find_addition(const struct diagnosis *diagnosis, uint32_t member,
+                                                  uint64_t time_ns)
+{
+    for (uint32_t slot = diagnosis->calls.count; slot-- > 0;) {
+        const struct diagnosis_call *call = &diagnosis->calls.items[slot];
+        if (call->added_member == member && diagnosis_is_acknowledged(call, time_ns)) {
+            return call;
+        }
+    }
+    return NULL;
+}
+
+static void explain_down(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                         uint64_t time_ns)
+{
+    const struct diagnosis *journal = inquiry->journal;
+    const struct diagnosis_state *state = diagnosis_state_at(journal, member, time_ns);
+    if (!state->has_started) {
+        uint64_t started_ns = DIAGNOSIS_NEVER;
+        for (uint32_t slot = journal->members[member].states.count; slot-- > 0;) {
+            if (journal->members[member].states.items[slot].has_started) {
+                started_ns = journal->members[member].states.items[slot].from_ns;
+            }
+        }
+        const struct diagnosis_call *addition = find_addition(journal, member, time_ns);
+        (void)diagnosis_add(inquiry, parent,
+                            (struct diagnosis_reason){.kind = addition ? DIAGNOSIS_ONLY_ADDED
+                                                                       : DIAGNOSIS_NOT_STARTED,
+                                                      .machine = member,
+                                                      .line = addition ? addition->line : 0,
+                                                      .from_ns = addition ? addition->returned_ns : 0,
+                                                      .to_ns = diagnosis_end(inquiry, started_ns)},
+                            NULL);
+        return;
+    }
+
+    const struct diagnosis_period down = diagnosis_period_of(journal, member, time_ns, are_equally_up);
+    const struct diagnosis_period moment = {down.from_ns, down.from_ns};
+    bool has_own_words = state->last_words && !state->has_stopped_cleanly;
+    if (!has_own_words &&
+        diagnosis_explain_faults(inquiry, parent, member, SIM_HINDERS_PROCESS, SIM_DEGREE_BLOCKS, moment)) {
+        return;
+    }
+
+    struct diagnosis_reason reason = {.kind = DIAGNOSIS_DOWN,
+                                      .machine = member,
+                                      .from_ns = down.from_ns,
+                                      .to_ns = diagnosis_end(inquiry, down.to_ns)};
+    if (state->last_words) {
+        reason.kind = DIAGNOSIS_EXITED;
+    }
+    uint32_t exit = diagnosis_add(inquiry, parent, reason, state->last_words);
+    if (exit != 0 && state->last_words) {
+        explain_exit(inquiry, exit, member, down.from_ns);
+    }
+}
+
+bool diagnosis_explain_stuck(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                             uint64_t time_ns)
+{
+    const struct diagnosis_state *state = diagnosis_state_at(inquiry->journal, member, time_ns);
+    if (!state->is_up) {
+        explain_down(inquiry, parent, member, time_ns);
+        return true;
+    }
+    if (state->is_paused) {
+        (void)diagnosis_explain_faults(inquiry, parent, member, SIM_HINDERS_CPU, SIM_DEGREE_BLOCKS,
+                                       (struct diagnosis_period){time_ns, time_ns});
+        return true;
+    }
+
+    struct diagnosis_period wait;
+    if (!find_disk_wait(inquiry, member, time_ns, &wait)) {
+        return false;
+    }
+    uint32_t reason = diagnosis_add(inquiry, parent,
+                                    (struct diagnosis_reason){.kind = DIAGNOSIS_DISK_WAIT,
+                                                              .machine = member,
+                                                              .from_ns = wait.from_ns,
+                                                              .to_ns = diagnosis_end(inquiry, wait.to_ns)},
+                                    NULL);
+    if (reason == 0 || diagnosis_explain_faults(inquiry, reason, member, SIM_HINDERS_DISK, SIM_DEGREE_SLOWS,
+                                                (struct diagnosis_period){wait.from_ns, time_ns})) {
+        return true;
+    }
+
+    const struct sim_disk_options *disk = sim_usual_disk(sim_world_options(inquiry->journal->world), member);
+    uint64_t longest_ns = sim_dist_at(&disk->sync, UINT64_MAX);
+    if (longest_ns >= (time_ns - wait.from_ns) / 2) {
+        (void)diagnosis_explain_setting(inquiry, reason, DIAGNOSIS_SYNC_TIME, longest_ns);
+    }
+    return true;
+}
+
+/* --- a member and its peers --- */
+
+bool diagnosis_explain_start(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                             uint64_t time_ns)
+{
+    const struct diagnosis_state *state = diagnosis_state_at(inquiry->journal, member, time_ns);
+    assert(state->has_started);
+    (void)diagnosis_add(inquiry, parent,
+                        (struct diagnosis_reason){.kind = DIAGNOSIS_STARTED,
+                                                  .machine = member,
+                                                  .line = state->started_line,
+                                                  .from_ns = state->started_ns,
+                                                  .number = state->start},
+                        NULL);
+    return true;
+}
+
+/* Returns NULL unless the member was restored or forced in that period. */
+static const struct diagnosis_state *find_restore(const struct diagnosis *diagnosis, uint32_t member,
+                                                  struct diagnosis_period period)
+{
+    const struct diagnosis_member *own = &diagnosis->members[member];
+    for (uint32_t slot = own->states.count; slot-- > 0;) {
+        const struct diagnosis_state *state = &own->states.items[slot];
+        if (state->start != DIAGNOSIS_START_PLAIN && period.from_ns <= state->started_ns &&
+            state->started_ns <= period.to_ns) {
+            return state;
+        }
+    }
+    return NULL;
+}
+
+bool diagnosis_explain_restore(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                               struct diagnosis_period period)
+{
+    const struct diagnosis_state *state = find_restore(inquiry->journal, member, period);
+    if (!state) {
+        return false;
+    }
+
+    uint32_t count = inquiry->chain->count;
+    (void)diagnosis_explain_start(inquiry, parent, member, state->started_ns);
+    if (inquiry->chain->count > count && state->start == DIAGNOSIS_START_RESTORED) {
+        const struct diagnosis_period before = {0, state->started_ns};
+        const struct diagnosis_call *backup =
+            diagnosis_last_request(inquiry->journal, WIRE_BACKUP, 0, before);
+        const struct diagnosis_call *first = backup;
+        for (const struct diagnosis_call *call = backup; call && call >= inquiry->journal->calls.items;
+             call--) {
+            if (call->kind == WIRE_BACKUP) {
+                first = call;
+            }
+        }
+        if (backup && first->line == backup->line) { /* Of several backups, any may have been restored. */
+            (void)diagnosis_explain_by_request(inquiry, inquiry->chain->count, backup);
+        }
+    }
+    return true;
+}
+
+static bool are_of_different_clusters(const struct diagnosis *diagnosis, uint32_t member, uint32_t peer,
+                                      uint64_t time_ns)
+{
+    uint64_t own = diagnosis_state_at(diagnosis, member, time_ns)->cluster_id;
+    uint64_t other = diagnosis_state_at(diagnosis, peer, time_ns)->cluster_id;
+    return own != 0 && other != 0 && own != other;
+}
+
+bool diagnosis_is_available(const struct diagnosis_inquiry *inquiry, uint32_t member, uint32_t peer,
+                            uint64_t time_ns)
+{
+    return !diagnosis_is_stuck(inquiry, peer, time_ns) &&
+           !diagnosis_is_cut(inquiry->journal, member, peer, time_ns) &&
+           !are_of_different_clusters(inquiry->journal, member, peer, time_ns);
+}
+
+/* The first state with the cluster id that the member has at this time. A later start reads that id from the disk. */
+static const struct diagnosis_state *founding_state(const struct diagnosis *diagnosis, uint32_t member,
+                                                    uint64_t time_ns)
+{
+    uint64_t cluster_id = diagnosis_state_at(diagnosis, member, time_ns)->cluster_id;
+    const struct diagnosis_state *state = diagnosis->members[member].states.items;
+    assert(cluster_id != 0);
+    while (state->cluster_id != cluster_id) {
+        state++;
+    }
+    return state;
+}
+
+static uint32_t add_start_with_token(struct diagnosis_inquiry *inquiry, uint32_t parent,
+                                     enum diagnosis_kind kind, uint32_t member,
+                                     const struct diagnosis_state *state)
+{
+    const struct diagnosis_reason reason = {.kind = kind,
+                                            .machine = member,
+                                            .line = state->started_line,
+                                            .from_ns = state->started_ns};
+    char token[SIM_CALL_TEXT];
+    sim_quoted_text(base_bytes_of(state->token), token);
+    return diagnosis_add(inquiry, parent, reason, token);
+}
+
+static void add_token(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member, uint64_t time_ns)
+{
+    const struct diagnosis_state *first = founding_state(inquiry->journal, member, time_ns);
+    const struct diagnosis_state *last = diagnosis_state_at(inquiry->journal, member, time_ns);
+    uint32_t reason = add_start_with_token(inquiry, parent, DIAGNOSIS_TOKEN, member, first);
+    if (reason != 0 && strcmp(first->token, last->token) != 0) {
+        (void)add_start_with_token(inquiry, reason, DIAGNOSIS_KEPT_ID, member, last);
+    }
+}
+
+bool diagnosis_explain_other_cluster(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                                     uint32_t peer, uint64_t time_ns)
+{
+    if (!are_of_different_clusters(inquiry->journal, member, peer, time_ns)) {
+        return false;
+    }
+
+    uint32_t reason = diagnosis_add(
+        inquiry, parent,
+        (struct diagnosis_reason){.kind = DIAGNOSIS_OTHER_CLUSTER, .machine = member, .peer = peer}, NULL);
+    const struct diagnosis_period life = {0, time_ns};
+    if (reason == 0 || diagnosis_explain_restore(inquiry, reason, member, life) ||
+        diagnosis_explain_restore(inquiry, reason, peer, life)) {
+        return true;
+    }
+
+    const char *own_token = founding_state(inquiry->journal, member, time_ns)->token;
+    const char *other_token = founding_state(inquiry->journal, peer, time_ns)->token;
+    if (strcmp(own_token, other_token) != 0) {
+        add_token(inquiry, reason, member, time_ns);
+        add_token(inquiry, reason, peer, time_ns);
+        return true;
+    }
+
+    uint32_t later = member;
+    if (diagnosis_state_at(inquiry->journal, peer, time_ns)->started_ns >
+        diagnosis_state_at(inquiry->journal, member, time_ns)->started_ns) {
+        later = peer;
+    }
+    (void)diagnosis_explain_faults(inquiry, reason, later, SIM_HINDERS_DATA, SIM_DEGREE_BLOCKS, life);
+    return diagnosis_explain_start(inquiry, reason, later, time_ns);
+}
+
+bool diagnosis_explain_unavailable(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                                   uint32_t peer, uint64_t time_ns)
+{
+    return diagnosis_explain_stuck(inquiry, parent, peer, time_ns) ||
+           diagnosis_explain_cut(inquiry, parent, member, peer, time_ns) ||
+           diagnosis_explain_other_cluster(inquiry, parent, member, peer, time_ns);
+}
+
+static bool explain_lag_at(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                           uint64_t time_ns)
+{
+    uint32_t leader = diagnosis_leader_at(inquiry->journal, time_ns);
+    if (diagnosis_explain_stuck(inquiry, parent, member, time_ns)) {
+        return true;
+    }
+    if (leader != 0 && leader != member) {
+        return diagnosis_explain_cut(inquiry, parent, leader, member, time_ns) ||
+               diagnosis_explain_other_cluster(inquiry, parent, leader, member, time_ns) ||
+               diagnosis_explain_by_request(inquiry, parent,
+                                            diagnosis_last_request(inquiry->journal, WIRE_MEMBER_REMOVE,
+                                                                   member,
+                                                                   (struct diagnosis_period){0, time_ns}));
+    }
+    return diagnosis_explain_quorum(inquiry, parent, member, time_ns);
+}
+
+bool diagnosis_explain_lag(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                           struct diagnosis_period period)
+{
+    if (diagnosis_explain_restore(inquiry, parent, member, period)) {
+        return true;
+    }
+
+    /* A member that was cut off for only a part of the time must have missed the commit for another reason. */
+    bool is_damaged =
+        diagnosis_explain_faults(inquiry, parent, member, SIM_HINDERS_DATA, SIM_DEGREE_DEGRADES, period);
+    uint32_t first = inquiry->chain->count;
+    bool was_hindered = explain_lag_at(inquiry, parent, member, period.from_ns);
+    if (explain_lag_at(inquiry, parent, member, period.to_ns) || was_hindered) {
+        if (!was_hindered && !is_damaged && period.from_ns < period.to_ns) {
+            diagnosis_mark_asides(inquiry, parent, first);
+        }
+        return true;
+    }
+
+    uint64_t members = diagnosis_bit(member);
+    uint32_t leader = diagnosis_leader_at(inquiry->journal, period.to_ns);
+    if (leader != 0) {
+        members |= diagnosis_bit(leader);
+    }
+    return is_damaged || diagnosis_explain_slowness(inquiry, parent, members, 0, period);
+}

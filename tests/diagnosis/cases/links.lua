@@ -1,0 +1,221 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Each scenario fails, on the built-in core and on etcd. A comment is a pattern that its diagnosis must have;
+-- @ stands for the number of the comment's line.
+
+scenario "a full database" { cluster = { quota = 1*MiB }, run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  for _ = 1, 100 do
+    expect(cli:put("k", string.rep("x", 100000))) -- why: the setting quota limits its database to 1 MiB
+  end
+end }
+
+scenario "a compacted revision" { run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  local first = cli:put("k", "1")
+  local last = cli:put("k", "2")
+  cli:compact(last) -- why: compact up to revision 3 succeeded at line @
+  expect(cli:get("k", { rev = first }) == "1")
+end }
+
+scenario "a watch on a member that is cut off" { run = function(c)
+  c:await_healthy()
+  local f = c:followers()[1]
+  local w = c:client { endpoints = f }:watch("k")
+  c:isolate(f) -- why: m1 was cut off at line @
+  expect(c:client { endpoints = c:leader() }:put("k", "v")) -- why: put "k" = "v" of line @
+  local event = w:next { within = 10*s }
+  expect(event)
+end }
+
+scenario "a lease that outlives its leader" { run = function(c)
+  c:await_healthy()
+  local cli = c:client { endpoints = c:followers() }
+  local lease = cli:grant(10*s) -- why: granted for 10 s at .* (line @)
+  cli:put("k", "v", { lease = lease })
+  sleep(8*s)
+  c:leader():crash() -- why: crashed at line @
+  sleep(5*s)
+  expect(cli:get("k") == nil) -- why: a new leader restarts every TTL
+end }
+
+scenario "a lease whose renewals fail" { run = function(c)
+  c:await_healthy()
+  local f = c:followers()[1]
+  local holder = c:client { endpoints = f }
+  local lease = holder:grant(5*s)
+  lease:auto(true) -- why: last renewed at .* through m1, for 5 s
+  holder:put("k", "v", { lease = lease }) -- why: attached to lease .* at line @
+  sleep(3*s)
+  c:isolate(f) -- why: m1 was cut off at line @
+  sleep(10*s)
+  expect(c:client { endpoints = c:leader() }:get("k") == "v")
+end }
+
+scenario "a request that a follower forwards to a dead leader" { run = function(c)
+  c:await_healthy()
+  local cli = c:client { endpoints = c:followers()[1], timeout = 3*s }
+  c:leader():power_off() -- why: lost power at line @
+  local ok = cli:put("k", "v") -- why: m1 followed m. until
+  expect(ok)
+end }
+
+scenario "a follower that disrupts its leader" { cluster = { pre_vote = false }, run = function(c)
+  c:await_healthy()
+  local old = c:leader()
+  local term = old.term
+  local f = c:followers()[1]
+  c:isolate(f) -- why: m1 was cut off at line @, until
+  sleep(10*s)
+  c:heal() -- why: the setting pre_vote is off
+  sleep(10*s)
+  expect(c:leader().term == term)
+end }
+
+scenario "a leader with a slow disk" { run = function(c)
+  c:await_healthy()
+  local old = c:leader()
+  c:load { rate = 10, mix = { put = 1 } }
+  old:disk { sync = 3*s } -- why: is slow (sync 3 s), since line @
+  always(function() return c:leader() == old end, { during = 20*s }) -- why: waiting for its disk since
+end }
+
+scenario "a second member that never starts" { cluster = { members = 1 }, run = function(c)
+  c:await_healthy()
+  local cli = c:client { endpoints = c[1], timeout = 5*s }
+  expect(c:add_member { start = false }) -- why: m2 was added at line @, and has never
+  sleep(3*s)
+  expect(cli:put("k", "v")) -- why: 1 of 2 voters is up, and 2 are needed
+end }
+
+scenario "a write after the backup" { tolerance = "lossy", run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  cli:put("k", "old")
+  local b = c:backup(c:leader())
+  cli:put("k", "new") -- why: without the put "k" = "new" of line @
+  for _, m in ipairs(c:members()) do m:crash() end
+  c:restore(b) -- why: restored from a backup at line @
+  c:await_healthy()
+  expect(c:client():get("k") == "new")
+end }
+
+scenario "a wiped member" { intends = { "refused_start" }, run = function(c)
+  c:await_healthy()
+  local f = c:followers()[1]
+  c:client():put("k", "v")
+  f:crash()
+  f:wipe() -- why: the data of m1 was wiped at line @
+  f:restart() -- why: m1 exited at .*already been bootstrapped
+  sleep(10*s)
+  expect(f.alive)
+end }
+
+scenario "an old copy of the data" { run = function(c)
+  c:await_healthy()
+  local f = c:followers()[1]
+  local cli = c:client { endpoints = c:leader() }
+  local copy = f:image()
+  for i = 1, 10 do expect(cli:put("k", tostring(i))) end
+  f:crash()
+  f:restart { image = copy } -- why: replaced by an older copy at line @
+  sleep(5*s)
+  expect(f.alive) -- why: m1 exited at .* out of range
+end }
+
+scenario "a load during a pause" { run = function(c)
+  c:await_healthy()
+  local load = c:load { rate = 20, mix = { put = 1 }, timeout = 2*s }
+  sleep(1*s)
+  c:leader():pause() -- why: was paused at line @
+  sleep(8*s)
+  expect(load.failed + load.unknown == 0)
+end }
+
+scenario "a split into three" { run = function(c)
+  c:await_healthy()
+  local old = c:leader()
+  c:partition({c[1]}, {c[2]}, {c[3]}) -- why: m1 is split from m2 and m3, since line @
+  c:await_leader { other_than = old, within = 10*s } -- why: 1 of 3 voters is available
+end }
+
+scenario "a wait without an end" { limit = 60*s, run = function(c)
+  c:await_healthy()
+  local cli = c:client { endpoints = c[1] }
+  local w = cli:watch("k")
+  c[1]:pause() -- why: m1 was paused at line @
+  w:next() -- why: has had no event from m1
+end }
+
+scenario "a learner that never starts" { run = function(c)
+  c:await_healthy()
+  sleep(6*s)
+  local cli = c:client()
+  for _ = 1, 30 do cli:put("k", "v") end
+  local m = c:add_member { learner = true, start = false } -- why: m4 was added at line @
+  expect(c:promote(m)) -- why: "learner not ready"
+end }
+
+scenario "a paused holder" { run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  local lease = cli:grant(3*s)
+  lease:auto(true)
+  sleep(5*s)
+  cli:pause() -- why: client cli was paused at line @
+  sleep(6*s)
+  cli:resume()
+  expect(cli:put("k", "v", { lease = lease })) -- why: expired on m
+end }
+
+scenario "a slow reply" { run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  for _, m in ipairs(c:members()) do m:disk { sync = 300*ms } end -- why: is slow (sync 300 ms), since line @
+  local t = now()
+  cli:put("k", "v") -- why: of line @ took
+  expect(now() - t < 100*ms)
+end }
+
+scenario "a removal while a member is down" { run = function(c)
+  c:await_healthy()
+  sleep(6*s)
+  local f = c:followers()
+  f[1]:crash() -- why: m1 crashed at line @
+  sleep(1*s)
+  expect(c:remove_member(f[2], { within = 3*s })) -- why: m1 was not connected to
+end }
+
+scenario "another token" { cluster = { start = "none" }, intends = { "several_clusters" }, run = function(c)
+  c:bootstrap { member = { [3] = { token = "other" } } } -- why: m3 was started with the token "other" at line @
+  c:await_healthy { within = 20*s }
+end }
+
+scenario "a lock that is held" { run = function(c)
+  c:await_healthy()
+  local first, second = c:client(), c:client()
+  expect(first:lock("job")) -- why: client first had held it since .* (line @)
+  expect(second:lock("job", { within = 3*s })) -- why: client second did not get the lock "job" in 3 s
+end }
+
+scenario "an election that is won" { run = function(c)
+  c:await_healthy()
+  local first, second = c:client(), c:client()
+  expect(first:elect("boss")) -- why: client first had held it since .* (line @)
+  expect(second:elect("boss", { within = 3*s }))
+end }
+
+scenario "a deleted key" { run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  cli:put("k", "v")
+  cli:delete("k") -- why: delete "k" succeeded at line @
+  expect(cli:get("k") == "v")
+end }
+
+scenario "a write that was to fail" { run = function(c)
+  c:await_healthy()
+  c:followers()[1]:crash() -- why: crashed at line @
+  expect(not c:client { endpoints = c:leader() }:put("k", "v")) -- why: 2 of 3 voters are available to it
+end }
