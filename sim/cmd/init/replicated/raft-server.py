@@ -34,7 +34,7 @@ class Server:
         self.reset_timer()
 
     def recover(self) -> None:
-        self.journal = open("journal", "ab+", buffering=0)
+        self.journal = open("journal", "ab+")
         self.journal.seek(0)
         size = 0
         for line in self.journal.read().split(b"\n")[:-1]:
@@ -51,6 +51,7 @@ class Server:
     def save(self, index: int) -> None:
         """Makes the term, the vote and the log from that index on durable."""
         self.journal.write(json.dumps([self.term, self.vote, index, self.log[index:]]).encode() + b"\n")
+        self.journal.flush()
         os.fsync(self.journal.fileno())
 
     def reset_timer(self) -> None:
