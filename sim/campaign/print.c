@@ -655,7 +655,8 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
         campaign_limits_print(out, campaign->tallies, campaign->tally_count);
         campaign_findings_print(out, campaign);
     }
-    if (is_plain && !has_remarks) {
+    bool has_ended_early = campaign_conclude(campaign).verdict == CAMPAIGN_VERDICT_VIOLATED;
+    if (is_plain && !has_remarks && !has_ended_early) {
         campaign_untried_print(out, campaign, printer->volume == CAMPAIGN_LOUD);
     }
     if (campaign->options && campaign_plan_is_native(&campaign->options->plan)) {

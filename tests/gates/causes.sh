@@ -11,7 +11,7 @@ export CI=true
 fuzz_flaw() {
     wanted=$1 pattern=$2 flaw=$3
     shift 3
-    gives "$wanted" "$pattern" fuzz --server driver.lua --server-args "rpc $flaw" --seeds 3 --jobs 1 "$@"
+    gives "$wanted" "$pattern" fuzz --server driver.lua --server-args "rpc $flaw" --seeds 5 --jobs 1 "$@"
 }
 
 test_case "one line accepts both symptoms of its cause"

@@ -32,7 +32,7 @@ membership)
     has 'not audited: commit indexes' report.json
 
     test_case "a results file gives the same list"
-    gives 0 '' report results.db -o stored.json
+    "$faultline" report results.db -o stored.json
     cmp -s report.json stored.json || fail "the reports differ"
 
     test_case "one seed names what more seeds would add, and the fields that the driver lacks"

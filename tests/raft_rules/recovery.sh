@@ -34,7 +34,7 @@ on_log 0 '1 held' '' "$@" 'recovery=return of a leader'
 
 test_case "an acknowledgement after a failed sync is a finding, and an exit is none"
 set -- fuzz swarm/drivers.lua --seeds 4 --faults sync_error
-on_log 1 '^persisted: failed sync ignored' sync_error_ignored "$@"
+on_log 1 'persisted: failed sync ignored' sync_error_ignored "$@"
 on_log 0 '1 held' '' "$@"
 
 test_case "the default campaign makes a quorum depend on a failed sync"

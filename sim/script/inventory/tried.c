@@ -68,19 +68,6 @@ static bool is_set_from_start(const struct sim_world *world, const char *name,
     return false;
 }
 
-static bool has_used_aspect(const struct sim_world *world, const char *aspect)
-{
-    const struct sim_fault_amounts *amounts = sim_fault_amounts(world);
-    for (uint32_t slot = 0; slot < amounts->count; slot++) {
-        char name[INVENTORY_KEY_MAX];
-        sim_amount_name(world, &amounts->items[slot], name, sizeof name);
-        if (strncmp(name, aspect, strlen(aspect)) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool has_happened(const struct sim_world *world, const struct inventory_entry *entry,
                          const struct sim_target *target)
 {
@@ -90,7 +77,7 @@ static bool has_happened(const struct sim_world *world, const struct inventory_e
     if (entry->group != INVENTORY_OPTION) {
         return false; /* The driver's runtime counts its operations. */
     }
-    return (entry->aspect && has_used_aspect(world, entry->aspect)) ||
+    return (entry->aspect && sim_amounts_have_used(world, entry->aspect)) ||
            is_set_from_start(world, entry->name, target);
 }
 

@@ -103,6 +103,16 @@ const struct sim_fault_amounts *sim_fault_amounts(const struct sim_world *world)
     return &world->faults->amounts;
 }
 
+bool sim_amounts_have_used(const struct sim_world *world, const char *name)
+{
+    for (uint32_t aspect = 0; aspect < SLOW_STAGE; aspect++) {
+        if ((world->faults->amounts.used_aspects >> aspect & 1) && strcmp(aspects[aspect].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_amounts_cover(enum sim_fault_kind kind)
 {
     for (uint32_t row = 0; row < ASPECT_COUNT; row++) {

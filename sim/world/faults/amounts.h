@@ -46,6 +46,8 @@ void sim_amounts_note_timer(struct sim_machine *machine, uint64_t until_ns);
 void sim_amounts_end(struct sim_world *world, uint32_t machine, uint32_t peer);
 
 const struct sim_fault_amounts *sim_fault_amounts(const struct sim_world *world);
+/* Has a fault of this run set the aspect with this name, such as "packet loss"? */
+bool sim_amounts_have_used(const struct sim_world *world, const char *name);
 /* Do amounts describe faults of this kind? */
 bool sim_amounts_cover(enum sim_fault_kind kind);
 /* For `explain`: "clock drift on m2", "link delay from m1 to m2". */
