@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/rules/member_set.h"
 #include "sim/world/ending/rules/streak.h"
+#include "sim/world/faults/hindrance.h"
 #include "tests/ending/law.h"
 
 #include <criterion/criterion.h>
@@ -47,7 +48,7 @@ Test(ending_streak, three_failures_over_thirty_undisturbed_units_are_a_finding)
         if (story == OUTAGE) {
             LAW_IS(false, ending_streak_extend(&streak, call, 0, fault_free, end_ns));
         } else if (story == FAULT) {
-            ending_fault_free_add(&fault_free, START_NS + SECOND, START_NS + 2 * SECOND, end_ns);
+            ending_fault_free_add(&fault_free, START_NS + 2 * SECOND, START_NS + 3 * SECOND, end_ns);
         }
         LAW_IS(story <= ONE_LONG_CALL, ending_streak_extend(&streak, call, term, fault_free, end_ns));
     }
@@ -67,9 +68,12 @@ Test(ending_streak, connections_back_off_as_long_as_the_fault_lasted_up_to_two_m
         uint64_t now_ns = call.began_ns + 30 * SECOND;
 
         struct ending_fault_free fault_free = {0};
-        ending_fault_free_add(&fault_free, START_NS - length_ns, story == IN_FORCE ? UINT64_MAX : START_NS,
-                              now_ns);
-        ending_fault_free_add(&fault_free, SECOND, 2 * SECOND, now_ns);
+        const struct sim_hindrance fault = {.from_ns = START_NS - length_ns,
+                                            .to_ns = story == IN_FORCE ? UINT64_MAX : START_NS,
+                                            .degree = SIM_DEGREE_BLOCKS};
+        ending_fault_free_add(&fault_free, fault.to_ns,
+                              sim_hindrance_effect_end_ns(&fault, SIM_BACKOFF_CLIENT), now_ns);
+        ending_fault_free_add(&fault_free, 2 * SECOND, 3 * SECOND, now_ns);
         struct ending_streak streak = {0};
         LAW_IS(is_after && story != IN_FORCE, ending_streak_extend(&streak, call, 1, fault_free, now_ns));
     }

@@ -219,3 +219,62 @@ Test(faults_hindrances, each_limit_of_a_mild_fault_is_exact)
         destroy();
     }
 }
+
+static uint64_t effect_end_ns(enum sim_backoff backoff)
+{
+    const struct sim_hindrance_query query = {.scope = sim_scope_among(SIM_EVERY_MACHINE),
+                                              .resources = SIM_HINDERS_ALL,
+                                              .since_ns = world->now_ns};
+    return sim_fault_last_effect(world, query, backoff, false).end_ns - world->now_ns;
+}
+
+static void lose_packets(uint32_t loss_ppm, uint64_t duration_ns)
+{
+    struct sim_link_options options = world->options.network;
+    options.loss_ppm = loss_ppm;
+    sim_network(world, &options);
+    pass(duration_ns);
+}
+
+Test(faults_hindrances, an_effect_outlasts_its_fault_by_the_faults_length, .init = boot, .fini = destroy)
+{
+    lose_packets(400000, 100000 * MS);
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_CLIENT), UINT64_MAX - world->now_ns);
+    lose_packets(500000, 100000 * MS); /* A changed setting goes on with the same backoff. */
+    lose_packets(0, 0);
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_PROGRAM), 200000 * MS);
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_CLIENT), 120000 * MS);
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_TCP), 0, "the links of this core do not retransmit");
+
+    pass(50000 * MS);
+    lose_packets(500000, 1000 * MS); /* The list drops the long fault for this one, but not its effect. */
+    lose_packets(0, 0);
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_PROGRAM), 151000 * MS);
+
+    pass(151000 * MS);
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_PROGRAM), 0);
+    lose_packets(500000, 1000 * MS);
+    lose_packets(0, 0);
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_PROGRAM), 1000 * MS);
+}
+
+Test(faults_hindrances, tcp_backs_off_only_if_packets_were_lost)
+{
+    struct sim_hindrance fault = {.to_ns = 1000 * MS, .degree = SIM_DEGREE_BLOCKS};
+    static const struct {
+        enum sim_fault_kind kind;
+        enum sim_hindered resource;
+        bool backs_off;
+    } rows[] = {{SIM_KIND_CUT, SIM_HINDERS_DELIVERY, true},
+                {SIM_KIND_POWER_OFF, SIM_HINDERS_PROCESS, true},
+                {SIM_KIND_DELAY, SIM_HINDERS_DELIVERY, false},
+                {SIM_KIND_CRASH, SIM_HINDERS_PROCESS, false},
+                {SIM_KIND_PAUSE, SIM_HINDERS_CPU, false}};
+    for (size_t slot = 0; slot < sizeof rows / sizeof rows[0]; slot++) {
+        fault.kind = rows[slot].kind;
+        fault.resource = rows[slot].resource;
+        cr_assert_eq(sim_hindrance_effect_end_ns(&fault, SIM_BACKOFF_TCP),
+                     (rows[slot].backs_off ? 2000 : 1000) * MS);
+        cr_assert_eq(sim_hindrance_effect_end_ns(&fault, SIM_BACKOFF_CLIENT), 2000 * MS);
+    }
+}

@@ -72,6 +72,9 @@ struct sim_ending {
     uint64_t converged_ns; /* When the members had last converged, or the faults were healed. */
     uint64_t patience_end_ns;
     bool has_removed_hindrances;
+    uint64_t backoff_end_ns; /* Until then, a fault may keep a connection waiting for its retransmission; */
+    uint64_t backoff_ns;     /* the probes' patience has grown by so much, */
+    char backoff_fault[SIM_HINDRANCE_NAME_BYTES]; /* for that fault. */
     enum { LEASES_UNASKED, LEASES_AWAITED, LEASES_RELEASED } leases;
     uint64_t leases_since_ns;
     bool may_stall; /* Half of the bound has passed without progress, so messages are counted. */
@@ -122,6 +125,9 @@ static void postpone(uint64_t *deadline_ns, uint64_t earliest_ns)
 static void restart_bound(struct sim_world *world)
 {
     world->settle_deadline_ns = world->now_ns + bound_ns(world);
+    if (is_probing(world)) { /* A probe's write may be the first to need a connection that is backing off. */
+        postpone(&world->settle_deadline_ns, world->ending->backoff_end_ns + bound_ns(world));
+    }
 }
 
 static struct ending_bound bound_of(const struct sim_world *world)
@@ -187,7 +193,7 @@ static uint64_t probe_allowance_ns(const struct sim_world *world)
     if (!sim_recovery_has_probes(world)) {
         return 0;
     }
-    return (world->ending->has_removed_hindrances ? 4 : 2) * patience_ns(world);
+    return (world->ending->has_removed_hindrances ? 4 : 2) * patience_ns(world) + world->ending->backoff_ns;
 }
 
 bool sim_ending_is_late(const struct sim_world *world)
@@ -287,6 +293,35 @@ void sim_ending_see_message(struct sim_world *world, uint32_t from, uint32_t to,
 
 /* --- PROBE, READ and SUSTAIN --- */
 
+/* Members that have converged may still have connections that back off, so the probes' patience counts from the end of
+ * that. */
+static void allow_for_backoff(struct sim_world *world)
+{
+    struct sim_ending *ending = world->ending;
+    const struct sim_hindrance_query query = {.scope = sim_scope_among(
+                                                  (struct sim_machine_set){.members = UINT64_MAX}),
+                                              .resources = SIM_HINDERS_DELIVERY | SIM_HINDERS_PROCESS,
+                                              .least = SIM_DEGREE_SLOWS,
+                                              .since_ns = world->now_ns};
+    struct sim_fault_effect effect = sim_fault_last_effect(world, query, SIM_BACKOFF_TCP, true);
+    if (effect.hindrance) {
+        ending->backoff_end_ns = effect.end_ns;
+        ending->backoff_ns = effect.end_ns - world->now_ns;
+        ending->patience_end_ns += ending->backoff_ns;
+        (void)sim_hindrance_name(effect.hindrance, ending->backoff_fault);
+    }
+}
+
+static void report_backoff(struct sim_world *world)
+{
+    const struct sim_ending *ending = world->ending;
+    if (ending->backoff_ns > 0 && world->now_ns + ending->backoff_ns > ending->patience_end_ns) {
+        check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
+                    "a member served steadily only in the time added for TCP's backoff after a fault: %s",
+                    ending->backoff_fault);
+    }
+}
+
 /* Returns true if there were hindrances, in which case the members have another chance. */
 static bool maybe_remove_hindrances(struct sim_world *world)
 {
@@ -299,6 +334,7 @@ static bool maybe_remove_hindrances(struct sim_world *world)
     start_bound(world);
     sim_ending_restart_limit(world);
     ending->patience_end_ns = backlog_end_ns(world) + patience_ns(world);
+    postpone(&ending->patience_end_ns, ending->backoff_end_ns + patience_ns(world));
     sim_final_probes_restart(world);
     return true;
 }
@@ -327,6 +363,9 @@ static void end_probing(struct sim_world *world, struct sim_recovery_answer answ
         return;
     }
 
+    if (answer.unrecovered == 0) {
+        report_backoff(world);
+    }
     sim_final_probes_decide(world, answer);
     enter(world, world->ending->phase == SUSTAIN ? COMPARE : READ_ONLY);
 }
@@ -389,6 +428,9 @@ static void advance(struct sim_world *world, const struct ending_clusters *clust
     if (ending->phase == CONVERGE) {
         ending->patience_end_ns = world->now_ns + patience_ns(world);
         enter(world, sim_final_probes_begin(world, members) ? PROBE : READ_ONLY);
+        if (is_probing(world)) {
+            allow_for_backoff(world);
+        }
     }
     if (ending->phase == READ_ONLY) {
         continue_reading_only(world, members);

@@ -8,8 +8,6 @@
 
 #include <stdio.h>
 
-#define RETRANSMISSION_MAX_NS UINT64_C(120000000000) /* As in Linux. */
-
 static uint64_t all_members(const struct sim_world *world)
 {
     return check_poll_of_first(world->member_count, 0).voters;
@@ -82,13 +80,7 @@ static uint64_t end_of(const struct sim_world *world, const struct sim_hindrance
     if (!query.has_open_renewal || !(fault->resource & SIM_HINDERS_LINK)) {
         return fault->to_ns;
     }
-
-    /* TCP doubles its pause, so the next retransmission can be as far away as the fault was long. */
-    uint64_t pause_ns = fault->to_ns - fault->from_ns;
-    if (pause_ns > RETRANSMISSION_MAX_NS) {
-        pause_ns = RETRANSMISSION_MAX_NS;
-    }
-    return fault->to_ns + pause_ns;
+    return sim_hindrance_effect_end_ns(fault, SIM_BACKOFF_CLIENT); /* The renewal may still be under way. */
 }
 
 static bool has_left(const struct sim_world *world, uint32_t member)

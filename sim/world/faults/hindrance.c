@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/hindrance.h"
 
+#include "sim/base/tcp_timers.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
+#include "sim/world/network/retransmission.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -51,9 +53,10 @@ static bool is_in_scope(const struct sim_hindrance *hindrance, const struct sim_
 
 static bool matches(const struct sim_hindrance *hindrance, const struct sim_hindrance_query *query)
 {
+    bool counts =
+        !hindrance->is_configured || query->counts_configured || hindrance->resource == SIM_HINDERS_DELIVERY;
     return (hindrance->resource & query->resources) != 0 && hindrance->degree >= query->least &&
-           hindrance->to_ns > query->since_ns && (query->counts_configured || !hindrance->is_configured) &&
-           is_in_scope(hindrance, &query->scope);
+           hindrance->to_ns > query->since_ns && counts && is_in_scope(hindrance, &query->scope);
 }
 
 static const struct sim_hindrance *find_from(const struct sim_hindrance_list *list,
@@ -108,6 +111,57 @@ const struct sim_hindrance *sim_fault_hindering(const struct sim_world *world,
         match = find_from(list, &query, (uint32_t)(match - list->items) + 1);
     }
     return best;
+}
+
+/* A link that holds packets delivers them when it opens, so they need no retransmission. */
+static bool makes_tcp_wait(const struct sim_hindrance *hindrance)
+{
+    if (hindrance->kind == SIM_KIND_DELAY || hindrance->kind == SIM_KIND_MESSAGE_HOLD) {
+        return false;
+    }
+    return (hindrance->resource & SIM_HINDERS_LINK) != 0 || hindrance->kind == SIM_KIND_POWER_OFF;
+}
+
+uint64_t sim_hindrance_effect_end_ns(const struct sim_hindrance *hindrance, enum sim_backoff backoff)
+{
+    static const uint64_t pauses_max_ns[] = {[SIM_BACKOFF_TCP] = SIM_TCP_TIMEOUT_MAX_NS,
+                                             [SIM_BACKOFF_CLIENT] = SIM_TCP_TIMEOUT_MAX_NS,
+                                             [SIM_BACKOFF_PROGRAM] = UINT64_C(300000000000)};
+    bool has_backoff =
+        hindrance->degree >= SIM_DEGREE_SLOWS && (backoff != SIM_BACKOFF_TCP || makes_tcp_wait(hindrance));
+    if (!has_backoff || hindrance->to_ns == UINT64_MAX) {
+        return hindrance->to_ns;
+    }
+
+    uint64_t pause_ns = hindrance->to_ns - hindrance->from_ns + hindrance->inherited_ns;
+    if (pause_ns > pauses_max_ns[backoff]) {
+        pause_ns = pauses_max_ns[backoff];
+    }
+    return hindrance->to_ns + pause_ns;
+}
+
+struct sim_fault_effect sim_fault_last_effect(const struct sim_world *world, struct sim_hindrance_query query,
+                                              enum sim_backoff backoff, bool ends_now)
+{
+    bool has_tcp = sim_retransmission_is_on(world) || sim_world_can(world, SIM_CAN_PROCESSES);
+    struct sim_fault_effect last = {.end_ns = query.since_ns};
+    query.since_ns = 0;
+    for (const struct sim_hindrance *fault = NULL; (fault = sim_hindrance_next(world, query, fault));) {
+        struct sim_hindrance ended = *fault;
+        if (ends_now && ended.to_ns > world->now_ns) {
+            ended.to_ns = world->now_ns;
+        }
+
+        uint64_t end_ns = ended.to_ns;
+        if (has_tcp || backoff != SIM_BACKOFF_TCP) {
+            end_ns = sim_hindrance_effect_end_ns(&ended, backoff);
+        }
+        if (end_ns > last.end_ns ||
+            (last.hindrance && end_ns == last.end_ns && outranks(fault, last.hindrance))) {
+            last = (struct sim_fault_effect){fault, end_ns};
+        }
+    }
+    return last;
 }
 
 bool sim_fault_blocks_traffic(const struct sim_world *world, uint32_t from, uint32_t to)

@@ -27,6 +27,16 @@ struct sim_hindrance {
     bool is_mutual; /* It also hinders the links from `peers` to `machines`. */
     bool
         is_configured; /* The scenario's options ask for it, as in `network = { loss = 0.01 }`, so it is no fault. */
+    uint64_t
+        inherited_ns; /* The backoff that an earlier hindrance at this place had left when this one began. */
+};
+
+/* Who has retried in vain while a hindrance lasted. Each doubles its pause, so its next attempt can be as far away as the
+ * hindrance was long, up to a limit of its own. */
+enum sim_backoff {
+    SIM_BACKOFF_TCP,    /* Retransmissions, after lost packets or a loss of power: up to 2 minutes. */
+    SIM_BACKOFF_CLIENT, /* Also a client's attempts to connect, after any fault: likewise. */
+    SIM_BACKOFF_PROGRAM /* Also any program's retries, of which a kubelet's restarts are the slowest: up to 5 minutes. */
 };
 
 /* Some machines, and the links from each sender to each receiver. */
@@ -46,7 +56,8 @@ struct sim_hindrance_query {
     enum sim_degree least;
     uint64_t
         since_ns; /* Only what has lasted beyond this time counts. The present selects what is in force. */
-    bool counts_configured;
+    bool
+        counts_configured; /* A configured loss of packets always counts, since it hinders as an injected one does. */
 };
 
 /* Returns the matching hindrance that ends last, and of several the worst, or NULL. The result is valid until the next
@@ -57,6 +68,18 @@ const struct sim_hindrance *sim_fault_hindering(const struct sim_world *world,
 const struct sim_hindrance *sim_hindrance_next(const struct sim_world *world,
                                                struct sim_hindrance_query query,
                                                const struct sim_hindrance *previous);
+/* When the hindrance's effect ends, which may be after its `to_ns`. UINT64_MAX while it has no end. */
+uint64_t sim_hindrance_effect_end_ns(const struct sim_hindrance *hindrance, enum sim_backoff backoff);
+
+struct sim_fault_effect {
+    const struct sim_hindrance *hindrance; /* NULL if there is none. */
+    uint64_t end_ns;
+};
+
+/* Returns the match whose effect ends last. The query's `since_ns` applies to that end. Where connections do not
+ * retransmit, TCP adds nothing. If `ends_now`, a hindrance that is still in force counts as just ended. */
+struct sim_fault_effect sim_fault_last_effect(const struct sim_world *world, struct sim_hindrance_query query,
+                                              enum sim_backoff backoff, bool ends_now);
 /* Is a fault in force that stops either machine altogether, or all traffic from one to the
  * other? */
 bool sim_fault_blocks_traffic(const struct sim_world *world, uint32_t from, uint32_t to);

@@ -59,6 +59,24 @@ static bool has_equal(const struct sim_hindrance_list *list, const struct sim_hi
     return false;
 }
 
+/* A backoff goes on doubling if a second hindrance follows before it has ended. That also keeps the effect of the earlier
+ * one when close_item drops it. */
+static uint64_t backoff_left_for(const struct sim_hindrance_list *list, const struct sim_hindrance *next)
+{
+    uint64_t end_ns = next->from_ns;
+    for (uint32_t slot = 0; slot < list->count; slot++) {
+        const struct sim_hindrance *earlier = &list->items[slot];
+        bool is_there = earlier->kind == next->kind && earlier->machine == next->machine &&
+                        earlier->peer == next->peer &&
+                        sim_machine_sets_are_equal(&earlier->machines, &next->machines);
+        if (is_there && earlier->to_ns <= next->from_ns &&
+            sim_hindrance_effect_end_ns(earlier, SIM_BACKOFF_PROGRAM) > end_ns) {
+            end_ns = sim_hindrance_effect_end_ns(earlier, SIM_BACKOFF_PROGRAM);
+        }
+    }
+    return end_ns - next->from_ns;
+}
+
 void sim_hindrances_begin(struct sim_hindrance_list *list, struct sim_hindrance hindrance)
 {
     const struct sim_fault_row *row = sim_fault_row(hindrance.kind);
@@ -70,6 +88,7 @@ void sim_hindrances_begin(struct sim_hindrance_list *list, struct sim_hindrance 
         return;
     }
 
+    hindrance.inherited_ns = backoff_left_for(list, &hindrance);
     list->items = sim_grow(list->items, &list->capacity, list->count + 1, sizeof hindrance);
     if (list->open_count < list->count) {
         list->items[list->count] = list->items[list->open_count];

@@ -98,12 +98,13 @@ static struct ending_fault_free observe_faults(const struct sim_world *world)
                                               .counts_configured = true};
     for (const struct sim_hindrance *fault = NULL; (fault = sim_hindrance_next(world, query, fault));) {
         /* A mild fault excuses nothing, but like a change of leader or membership it begins a new streak. */
-        uint64_t to_ns = fault->to_ns;
         if (fault->degree < SIM_DEGREE_SLOWS ||
             (fault->is_configured && fault->resource != SIM_HINDERS_DELIVERY)) {
-            to_ns = fault->from_ns;
+            ending_fault_free_add(&fault_free, fault->from_ns, fault->from_ns, world->now_ns);
+        } else {
+            ending_fault_free_add(&fault_free, fault->to_ns,
+                                  sim_hindrance_effect_end_ns(fault, SIM_BACKOFF_CLIENT), world->now_ns);
         }
-        ending_fault_free_add(&fault_free, fault->from_ns, to_ns, world->now_ns);
     }
     return fault_free;
 }

@@ -58,14 +58,6 @@ const struct sim_hindrance *sim_recovery_find_hindrance(const struct sim_world *
                                         .resources = SIM_HINDERS_ALL & ~SIM_HINDERS_PROCESS,
                                         .least = SIM_DEGREE_SLOWS,
                                         .since_ns = repaired_ns};
-    const struct sim_hindrance *fault = sim_fault_hindering(world, query);
-    if (fault) {
-        return fault;
-    }
-
-    /* The probes do not retry, so a network that was configured to lose packets fails some of them. */
-    query.resources = SIM_HINDERS_DELIVERY;
-    query.counts_configured = true;
     return sim_fault_hindering(world, query);
 }
 

@@ -5,9 +5,6 @@
 
 #include <assert.h>
 
-/* TCP's retransmissions and a client's reconnections back off for as long as a fault has lasted, up to this time. */
-#define BACKOFF_MAX_NS UINT64_C(120000000000)
-
 enum { STREAK_UNITS = 30, WAIT_UNITS = 2, FAILURES_MIN = 3 };
 
 static void postpone(uint64_t *time_ns, uint64_t earliest_ns)
@@ -17,7 +14,7 @@ static void postpone(uint64_t *time_ns, uint64_t earliest_ns)
     }
 }
 
-void ending_fault_free_add(struct ending_fault_free *fault_free, uint64_t from_ns, uint64_t to_ns,
+void ending_fault_free_add(struct ending_fault_free *fault_free, uint64_t to_ns, uint64_t effect_end_ns,
                            uint64_t now_ns)
 {
     if (to_ns > now_ns) {
@@ -25,9 +22,9 @@ void ending_fault_free_add(struct ending_fault_free *fault_free, uint64_t from_n
         return;
     }
 
-    uint64_t length_ns = to_ns - from_ns;
+    assert(effect_end_ns >= to_ns);
     postpone(&fault_free->since_ns, to_ns);
-    postpone(&fault_free->connected_ns, to_ns + (length_ns < BACKOFF_MAX_NS ? length_ns : BACKOFF_MAX_NS));
+    postpone(&fault_free->connected_ns, effect_end_ns);
 }
 
 bool ending_must_serve(struct ending_access_path path)

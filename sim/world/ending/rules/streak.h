@@ -39,8 +39,8 @@ struct ending_failed_call {
     uint64_t data_allowance_ns;
 };
 
-/* Accounts for a period in which a fault was in force. */
-void ending_fault_free_add(struct ending_fault_free *fault_free, uint64_t from_ns, uint64_t to_ns,
+/* Accounts for a fault that was in force until `to_ns`, and whose backoff lasts until `effect_end_ns`. */
+void ending_fault_free_add(struct ending_fault_free *fault_free, uint64_t to_ns, uint64_t effect_end_ns,
                            uint64_t now_ns);
 /* Whether all voters run, and the client's endpoints must serve it. */
 bool ending_must_serve(struct ending_access_path path);
