@@ -14,6 +14,7 @@ faultline_sources(sim
         client/lease_expiry.c
         client/lease_keys.c
         client/lease_lookups.c
+        client/lease_queue.c
         client/lease_reads.c
         client/leases.c
         client/members.c

@@ -37,6 +37,7 @@ void check_initial_lease(struct check *check, int64_t id)
     struct check_clients *clients = check->clients;
     if (clients) {
         clients->grant_count++; /* Its expiry may add a revision. */
+        clients->initial_lease_count++;
         check_leases_untrack(clients, id);
         check_clients_limit(clients, CHECK_BIT(LEASE),
                             "the lifetimes of the snapshot's own leases are unchecked");

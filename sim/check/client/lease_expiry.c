@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/lease_expiry.h"
 
+#include "sim/check/client/lease_queue.h"
 #include "sim/check/client/operands.h"
 #include "sim/check/clocks.h"
 #include "sim/check/evidence.h"
@@ -11,6 +12,7 @@
 
 /* Of the replies within this time, only the first is kept. */
 #define SERVICE_INTERVAL_NS (CHECK_SECOND_NS / 4)
+#define RETIREMENT_INTERVAL_NS (10 * CHECK_SECOND_NS)
 /* The final reads repeat for a lease whose TTL ends this soon. It may have no key, or be outside the sample. */
 #define FINAL_AWAITED_NS (10 * CHECK_SECOND_NS)
 
@@ -37,8 +39,18 @@ void check_see_service(struct check_clients *clients, const struct seen_request 
     uint32_t count = clients->services.count;
     bool is_new =
         count == 0 || request->sent_ns >= clients->services.at[count - 1].sent_ns + SERVICE_INTERVAL_NS;
-    if (clients->grant_count > 0 && is_new) {
-        *CHECK_PUSH(clients->services) = (struct seen_service){request->sent_ns, clients->now};
+    if (clients->grant_count == 0 || !is_new) {
+        return;
+    }
+    *CHECK_PUSH(clients->services) = (struct seen_service){request->sent_ns, clients->now};
+
+    if (clients->now >= clients->leases_retired_ns + RETIREMENT_INTERVAL_NS) {
+        clients->leases_retired_ns = clients->now;
+        struct seen_calm calm =
+            check_undisturbed_since(clients, NULL, 0, (struct check_disturbance_query){0});
+        if (calm.state == SEEN_CALM) {
+            check_leases_retire(clients, calm.from_ns);
+        }
     }
 }
 
@@ -131,16 +143,6 @@ bool check_read_has_caught_up(struct check_clients *clients, const struct seen_c
 
 /* --- the bounds --- */
 
-uint64_t check_lease_grace_ns(const struct check_clients *clients)
-{
-    uint64_t grace_ns = clients->lease_host.grace_ns;
-    if (grace_ns == 0) {
-        grace_ns = CHECK_GRACE_NS;
-    }
-
-    return grace_ns + clients->grant_count * CHECK_REVOCATION_NS;
-}
-
 uint64_t check_lease_longest_ttl_ns(const struct check_clients *clients, const struct seen_lease *lease)
 {
     uint64_t ttl_ns = lease->promise.ttl_ns;
@@ -150,14 +152,30 @@ uint64_t check_lease_longest_ttl_ns(const struct check_clients *clients, const s
     return ttl_ns + check_ttl_spread_ns(clients->check, lease->requested_s);
 }
 
-/* Each new leader restarts the TTL, and may add an election timeout. Its clock also times the grace period. */
+uint64_t check_lease_lifetime_ns(const struct check_clients *clients, const struct seen_lease *lease)
+{
+    uint64_t grace_ns = clients->lease_host.grace_ns;
+    if (grace_ns == 0) {
+        grace_ns = CHECK_GRACE_NS;
+    }
+    return check_lease_longest_ttl_ns(clients, lease) + clients->check->extremes.election_ns + grace_ns;
+}
+
+/* Each new leader restarts the TTL, and may add an election timeout. Its clock also times the grace period. The other
+ * leases matter only once the lease is late without them. */
 static struct check_countdown lifetime_from(const struct check_clients *clients,
                                             const struct seen_lease *lease, uint64_t from_ns)
 {
-    const struct check *check = clients->check;
-    uint64_t duration_ns = check_lease_longest_ttl_ns(clients, lease) + check->extremes.election_ns +
-                           check_lease_grace_ns(clients);
-    return check_leaders_countdown(check, from_ns, duration_ns);
+    uint64_t duration_ns = check_lease_lifetime_ns(clients, lease);
+    if (clients->now >
+        check_countdown_earliest_end(clients->check,
+                                     check_leaders_countdown(clients->check, from_ns, duration_ns))) {
+        struct seen_calm calm =
+            check_undisturbed_since(clients, lease->cluster, 0, (struct check_disturbance_query){0});
+        uint64_t restarted_ns = calm.state == SEEN_CALM ? calm.from_ns : from_ns;
+        duration_ns += check_lease_queue_ns(clients, lease, from_ns + lease->promise.ttl_ns, restarted_ns);
+    }
+    return check_leaders_countdown(clients->check, from_ns, duration_ns);
 }
 
 uint64_t check_lease_latest_end(const struct check_clients *clients, const struct seen_lease *lease,

@@ -36,10 +36,12 @@ struct seen_calm check_undisturbed_since(const struct check_clients *clients,
 bool check_read_has_caught_up(struct check_clients *clients, const struct seen_cluster *cluster,
                               const struct seen_request *read, uint64_t written_ns);
 
-uint64_t check_lease_grace_ns(const struct check_clients *clients);
 /* The longest TTL that a member may have given it. */
 uint64_t check_lease_longest_ttl_ns(const struct check_clients *clients, const struct seen_lease *lease);
-/* In true time, if the calm period that began at `from_ns` goes on. */
+/* That TTL, an election timeout and the grace period. */
+uint64_t check_lease_lifetime_ns(const struct check_clients *clients, const struct seen_lease *lease);
+/* In true time, if the calm period that began at `from_ns` goes on. Once that time has come, other leases that are due may
+ * move it (lease_queue.h). */
 uint64_t check_lease_latest_end(const struct check_clients *clients, const struct seen_lease *lease,
                                 uint64_t from_ns);
 bool check_lease_is_awaited(const struct check_clients *clients, const struct seen_lease *lease,

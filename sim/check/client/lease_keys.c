@@ -36,6 +36,13 @@ void check_leases_key_found(struct check_clients *clients, const struct seen_clu
                        check_read_has_caught_up(clients, cluster, request, lease->revocation.returned_ns))) {
         report_revoked(clients, request, lease, found.key);
     }
+
+    /* Without its renewals, the lease could have ended by now, which would have been a finding. */
+    uint64_t first_end_ns = lease->grant.returned_ns + lease->promise.ttl_ns;
+    bool is_renewed = lease->renewed_stamp != 0 && lease->granted_s > 0;
+    if (is_renewed && request->sent_ns > first_end_ns && check_lease_is_tracked(clients, cluster, lease)) {
+        check_clients_arm(clients, CHECK_LEASE);
+    }
     check_lease_not_late(clients, cluster, request, lease, found.may_lag);
 }
 

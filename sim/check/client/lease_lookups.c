@@ -1,6 +1,7 @@
 /* Replies to TimeToLive: a lease's granted TTL, remaining time and keys. The leader answers from its own state,
  * so a reply from an older term than clients have seen may be out of date, which is reported as a limit. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/lease_queue.h"
 #include "sim/check/client/leases.h"
 #include "sim/check/client/operands.h"
 #include "sim/check/client/roles.h"
@@ -131,12 +132,13 @@ static void check_not_too_long(const struct lookup *lookup)
     const struct check *check = clients->check;
     const struct seen_countdown *last = &lookup->lease->countdown;
     uint64_t most_ns = seconds_ns(lookup->lease->granted_s) + check->extremes.election_ns +
-                       check_ttl_spread_ns(check, lookup->lease->requested_s) +
-                       clients->grant_count * CHECK_REVOCATION_NS;
+                       check_ttl_spread_ns(check, lookup->lease->requested_s);
     bool is_counting = last->stamp != 0 && last->stamp < lookup->request->stamp &&
                        last->term == lookup->response->term && last->term == lookup->cluster->term &&
                        check_has_kept_leader(clients, last);
-    bool is_too_long = seconds_ns(lookup->response->ttl_s) > most_ns;
+    uint64_t left_ns = seconds_ns(lookup->response->ttl_s);
+    bool is_too_long =
+        left_ns > most_ns && !check_lease_may_be_spread(clients, lookup->lease, left_ns - most_ns);
     if (is_counting) {
         is_too_long = has_counted_too_little(lookup, last);
     }

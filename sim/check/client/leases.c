@@ -4,6 +4,7 @@
 #include "sim/check/client/leases.h"
 
 #include "sim/check/client/lease_expiry.h"
+#include "sim/check/client/lease_queue.h"
 #include "sim/check/client/lease_reads.h"
 #include "sim/check/client/operands.h"
 #include "sim/check/clocks.h"
@@ -384,8 +385,9 @@ static bool may_keep_extension(const struct check_clients *clients, struct seen_
     if (lease->first_renewed_ns <= clients->elected_ns) {
         lease->first_renewed_ns = clients->now;
     }
-    uint64_t extension_ns = check->extremes.election_ns + clients->grant_count * CHECK_REVOCATION_NS;
-    return clients->now - lease->first_renewed_ns <= 2 * extension_ns;
+    uint64_t extension_ns = (clients->now - lease->first_renewed_ns) / 2;
+    return extension_ns <= check->extremes.election_ns ||
+           check_lease_may_be_spread(clients, lease, extension_ns - check->extremes.election_ns);
 }
 
 static void revoked(struct check_clients *clients, const struct seen_request *request,

@@ -6,7 +6,6 @@
 #include "sim/check/client/state.h"
 
 #define CHECK_TTL_MAX_S INT64_C(1000000000) /* Longer than any run, and safe to convert to nanoseconds. */
-#define CHECK_REVOCATION_NS (CHECK_SECOND_NS / 20) /* Servers limit the rate of expiries. */
 
 #define CHECK_OUTDATED_LOOKUP                                                                                \
     "a member in an old term answered a lookup of a lease from outdated state; that reply alone is "         \
@@ -64,6 +63,7 @@ struct seen_lease {
     uint64_t gone_ns;          /* It had ended by this time; 0 if unknown. */
     int64_t gone_revision;     /* The same as a revision. */
     struct seen_witness gone;  /* The reply that showed one of its keys as deleted. */
+    uint64_t retired_ns;       /* When it had to have expired unseen; 0 before. See lease_queue.h. */
     uint64_t listed_by;        /* The process that last listed it, */
     uint64_t listed_stamp;     /* and when. */
     struct seen_witness listing;

@@ -750,6 +750,23 @@ static void record_revocation(struct check_lease *lease, int64_t id)
         (struct check_revocation){.id = id, .granted = record->granted, .revoked = record->revoked};
 }
 
+/* A key that is still there after its lease's first TTL shows that the renewals have worked. */
+static void see_found_keys(struct check *check, const struct check_call *call, const struct check_lease *lease,
+                           const struct kv_result *result)
+{
+    for (uint32_t slot = 0; result->kind == KV_RANGE && slot < result->record_count; slot++) {
+        int64_t id = result->records[slot].lease;
+        const struct check_lease_record *record = id != 0 ? find(lease, id) : NULL;
+        bool is_renewed = record && record->known_ns != 0 && record->promised_ns > record->known_ns;
+        if (is_renewed && call->invoke_ns > record->known_ns + ttl_ns(record->ttl_long_s)) {
+            check_arm(check, CHECK_LEASE);
+        }
+    }
+    for (uint32_t slot = 0; slot < result->result_count; slot++) {
+        see_found_keys(check, call, lease, &result->results[slot]);
+    }
+}
+
 void check_lease_return(struct check *check, uint64_t now, uint32_t client, const struct check_call *call,
                         const struct wire_request *request, const struct wire_response *response,
                         struct check_cluster *cluster)
@@ -758,6 +775,8 @@ void check_lease_return(struct check *check, uint64_t now, uint32_t client, cons
     int64_t id = named(request);
     if (id != 0 && response->status == BASE_LEASE_NOT_FOUND) {
         denied(check, now, client, call, cluster, id);
+    } else if (request->kind == WIRE_KV && is_ok && cluster->lease.count > 0) {
+        see_found_keys(check, call, &cluster->lease, &response->result);
     } else if (request->kind == WIRE_LEASE_GRANT && is_ok) {
         int64_t ttl_s = response->granted_s > 0 ? response->granted_s : response->ttl_s;
         ttl_s = ttl_s > 0 ? ttl_s : request->ttl_s;
