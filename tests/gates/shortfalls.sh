@@ -20,13 +20,16 @@ scenario() {
         c:await_healthy(); expect(cli:put('k', 'v')); %s end }\n" "$1" "$2" >case.lua
 }
 
+# In the other half of the seeds, a request fails.
+if_served='expect(cli:compact(1)); if half or cli:compact(999) then record("a_time", 0.5) end'
+
 # bound ROW BODY
 bound() { scenario "expect = { $1 }," "$2"; }
 
 demand expect
 bound '{ stat = "max", of = "a_time", max = 1 }' 'if none then record("a_time", 0.5) end'
 gives 2 '' run case.lua
-bound '{ stat = "max", of = "a_time", max = 1 }' 'if half then record("a_time", 0.5) end'
+bound '{ stat = "max", of = "a_time", max = 1 }' "$if_served"
 gives 3 'only 2 of 4 runs have a value' run case.lua --json r.json --junit r.xml
 has '"covered": 2' r.json
 has '<error message="expect max of a_time: only 2 of 4' r.xml
@@ -35,19 +38,19 @@ for shard in 1 2; do gives 0 '' run case.lua --shard $shard/2 --db $shard.db; do
 gives 3 'only 2 of 4 runs' merge 1.db 2.db -o all.db
 
 test_case "a bound on the count says that values may be missing"
-bound '{ stat = "max", of = "a_time", max = 1 }, { stat = "count", of = "a_time", min = 2 }' 'if half then record("a_time", 0.5) end'
+bound '{ stat = "max", of = "a_time", max = 1 }, { stat = "count", of = "a_time", min = 2 }' "$if_served"
 gives 0 '' run case.lua
 
 # The worst value is the largest for a maximum, and the smallest for a minimum.
 for row in '0:stat = "p50", max = 1' '3:stat = "p75", max = 1' '0:stat = "p75", min = 0.1' '3:stat = "p50", min = 0.1' \
     '0:stat = "min", max = 1' '3:stat = "min", min = 0.1' '0:stat = "max", min = 0.1' '3:stat = "mean", max = 1'; do
     test_case "with half of the values, { ${row#*:} } gives status ${row%%:*}"
-    bound "{ of = 'a_time', ${row#*:} }" 'if half then record("a_time", 0.5) end'
+    bound "{ of = 'a_time', ${row#*:} }" "$if_served"
     gives "${row%%:*}" '' run case.lua
 done
 
 test_case "a maximum for the count says nothing about missing values"
-bound '{ stat = "max", of = "a_time", max = 1 }, { stat = "count", of = "a_time", max = 9 }' 'if half then record("a_time", 0.5) end'
+bound '{ stat = "max", of = "a_time", max = 1 }, { stat = "count", of = "a_time", max = 9 }' "$if_served"
 gives 3 '' run case.lua
 
 test_case "a gap that outlasts its measurement has no known length"
@@ -63,7 +66,8 @@ test_case "the divisor of a ratio is demanded too"
 cat >ratio.lua <<'LUA'
 experiment "ratio" { strict = true, seeds = 4, grid = { n = { 1, 2 } },
   expect = { { of = "a_time", stat = "mean", where = { n = 2 }, over = { n = 1 }, max = 2 } },
-  run = function(c, p) c:await_healthy() if p.n == 2 or c:seed() % 2 == 0 then record("a_time", 1) end end }
+  run = function(c, p) c:await_healthy() expect(c:client():compact(1))
+    if p.n == 2 or c:seed() % 2 == 0 or c:client():compact(999) then record("a_time", 1) end end }
 LUA
 gives 3 'only 2 of 4 runs have a value' sweep ratio.lua --tables -o ratio
 
@@ -217,14 +221,14 @@ experiment() {
 }
 experiment 'c:seed() == 0'
 gives 2 '' sweep case.lua -o none --until-sure 8
-experiment 'c:seed() % 2 == 0'
+experiment 'c:client():compact(1) and c:seed() % 2 == 0 or c:client():compact(999)'
 gives 3 'runs have a value' sweep case.lua -o half --until-sure 8
 
 demand --cluster
 echo 'return { objectives = { write_gap = 60*s } }' >cluster.lua
 scenario '' "if none then $measure end"
 gives 0 'objectives of --cluster that no run checked: .*write_gap' run case.lua --cluster cluster.lua
-scenario 'failure_mode = "follower",' "if half then $measure end"
+scenario 'failure_mode = "follower",' "expect(cli:compact(1)); if half or cli:compact(999) then $measure end"
 gives 3 'only 2 of 4 runs have a value' run case.lua --cluster cluster.lua
 
 test_case "what was not tested does not count as held"

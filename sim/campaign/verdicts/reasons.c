@@ -58,15 +58,21 @@ static int gravity_of(enum campaign_verdict verdict)
     return gravities[verdict];
 }
 
-struct campaign_reasons *campaign_reasons_new(void)
+struct campaign_reasons *campaign_reasons_new(bool has_part_of_seeds)
 {
-    return campaign_alloc(sizeof(struct campaign_reasons));
+    struct campaign_reasons *list = campaign_alloc(sizeof *list);
+    list->has_part_of_seeds = has_part_of_seeds;
+    return list;
 }
 
 void campaign_reasons_add(struct campaign_reasons *list, struct campaign_reason reason)
 {
     assert(reason.remedy->advice);
     assert(campaign_reason_label(&reason));
+    if (list->has_part_of_seeds && reason.needs_all_seeds && rows[reason.kind].form != CAMPAIGN_FORM_DEMAND) {
+        return;
+    }
+
     reason.sentence = campaign_text_copy(reason.sentence);
     if (reason.check) {
         reason.check = campaign_text_copy(reason.check);

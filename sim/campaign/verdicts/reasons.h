@@ -57,6 +57,7 @@ struct campaign_reason {
 struct campaign_reasons {
     struct campaign_reason *items;
     size_t count;
+    bool has_part_of_seeds; /* As a shard has. */
 };
 
 const struct campaign_reason_row *campaign_reason_row(enum campaign_reason_kind kind);
@@ -71,8 +72,9 @@ bool campaign_reason_is_warning(const struct campaign_reason *reason);
 
 /* --- lists; NULL is an empty one --- */
 
-struct campaign_reasons *campaign_reasons_new(void);
-/* Copies the texts. */
+struct campaign_reasons *campaign_reasons_new(bool has_part_of_seeds);
+/* Copies the texts. A list for a part of the seeds leaves a reason that needs all of them to `faultline merge`. A demand
+ * allows for missing seeds by itself: it stays open unless the part has the scenario's own number of them. */
 void campaign_reasons_add(struct campaign_reasons *list, struct campaign_reason reason);
 /* Moves `*at`, which starts as NULL, to the next reason. Returns false at the end. */
 bool campaign_reasons_next(const struct campaign_reasons *list, const struct campaign_reason **at);

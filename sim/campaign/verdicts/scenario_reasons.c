@@ -13,17 +13,6 @@
 #include <assert.h>
 #include <string.h>
 
-/* What needs all seeds is left to `faultline merge`. A demand allows for missing seeds by itself: it stays open unless the
- * shard has the scenario's own number of them. */
-static void add_reason(struct campaign_reasons *list, const struct campaign_tally *tally,
-                       struct campaign_reason reason)
-{
-    bool is_demand = campaign_reason_row(reason.kind)->form == CAMPAIGN_FORM_DEMAND;
-    if (!tally->is_shard || !reason.needs_all_seeds || is_demand) {
-        campaign_reasons_add(list, reason);
-    }
-}
-
 /* --- runs --- */
 
 static void add_failed_runs(struct campaign_reasons *list, const struct campaign_tally *tally,
@@ -40,7 +29,7 @@ static void add_failed_runs(struct campaign_reasons *list, const struct campaign
     if (reason.failure && reason.failure->remedy) {
         reason.remedy = reason.failure->remedy;
     }
-    add_reason(list, tally, reason);
+    campaign_reasons_add(list, reason);
 }
 
 static void add_runs(struct campaign_reasons *list, const struct campaign_tally *tally)
@@ -71,7 +60,7 @@ static void add_unfinished_steps(struct campaign_reasons *list, const struct cam
     }
 
     if (sentence) {
-        add_reason(list, tally, campaign_reason_of(CAMPAIGN_REASON_UNFINISHED_STEPS, sentence));
+        campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_UNFINISHED_STEPS, sentence));
     }
 }
 
@@ -112,14 +101,12 @@ static void add_unused_inputs(struct campaign_reasons *list, const struct campai
 {
     if (tally->unused) {
         char text[SCRIPT_TEXT_MAX];
-        campaign_reasons_add(list, /* inputs.c has allowed for the other shards. */
-                             campaign_reason_of(kind_of_input(tally->unused),
-                                                campaign_input_text(tally->unused, text)));
+        campaign_reasons_add(list, campaign_reason_of(kind_of_input(tally->unused),
+                                                      campaign_input_text(tally->unused, text)));
     }
     if (has_had_no_fault(tally)) {
-        add_reason(list, tally,
-                   campaign_reason_of(CAMPAIGN_REASON_NO_FAULT,
-                                      "no fault took effect in any run, so none was tested"));
+        campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_NO_FAULT,
+                                                      "no fault took effect in any run, so none was tested"));
     }
 }
 
@@ -173,15 +160,7 @@ static void add_demands(struct campaign_reasons *list, const struct campaign_tal
         reason.demand_slot = slot;
         reason.plain_at = demand.plain_at;
         reason.is_restated = demand.is_unused_input;
-        add_reason(list, tally, reason);
-    }
-}
-
-static void add_partial_bounds(struct campaign_reasons *list, const struct campaign_tally *tally)
-{
-    struct campaign_shortfall shortfall;
-    for (size_t slot = 0; campaign_next_shortfall(tally, &slot, &shortfall);) {
-        add_reason(list, tally, campaign_shortfall_reason(&shortfall));
+        campaign_reasons_add(list, reason);
     }
 }
 
@@ -224,9 +203,9 @@ static void add_untested_subject(struct campaign_reasons *list, const struct cam
     const struct check_evidence *subject = find_skipped_subject(tally);
     if (subject) {
         (void)check_evidence_sentence(subject, text, sizeof text);
-        add_reason(list, tally, campaign_reason_of(CAMPAIGN_REASON_UNTESTED_SUBJECT, text));
+        campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_UNTESTED_SUBJECT, text));
     } else if (has_tried_no_step(tally)) {
-        add_reason(list, tally, campaign_reason_of(CAMPAIGN_REASON_UNTESTED_SUBJECT, "no step was tried"));
+        campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_UNTESTED_SUBJECT, "no step was tried"));
     }
 }
 
@@ -234,23 +213,22 @@ static void add_untested_subject(struct campaign_reasons *list, const struct cam
 
 struct campaign_reasons *campaign_scenario_reasons(const struct campaign_tally *tally)
 {
-    struct campaign_reasons *list = campaign_reasons_new();
+    struct campaign_reasons *list = campaign_reasons_new(tally->is_shard);
     if (tally->runs > tally->inapplicable) {
         add_runs(list, tally);
         add_unused_inputs(list, tally);
         add_demands(list, tally);
-        add_partial_bounds(list, tally);
+        campaign_add_bound_shortfalls(list, tally);
         add_unfinished_steps(list, tally);
         add_untested_subject(list, tally);
     } else if (tally->runs > 0) {
-        add_reason(list, tally,
-                   campaign_reason_of(CAMPAIGN_REASON_NOT_APPLICABLE, tally->needs ? tally->needs : ""));
+        campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_NOT_APPLICABLE,
+                                                      tally->needs ? tally->needs : ""));
     }
 
     if (tally->is_incomplete) {
-        add_reason(list, tally,
-                   campaign_reason_of(CAMPAIGN_REASON_MISSING_SEEDS,
-                                      "the campaign ended before all seeds had run"));
+        campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_MISSING_SEEDS,
+                                                      "the campaign ended before all seeds had run"));
     }
     return list;
 }

@@ -29,6 +29,9 @@ struct campaign_reason campaign_shortfall_reason(const struct campaign_shortfall
 
 /* --- bounds --- */
 
+/* A load that has lost more of its requests has met an outage. The manual states this threshold. */
+enum { LOST_PERCENT_MAX = 5 };
+
 static bool is_stat(const struct script_expect *row, const char *stat)
 {
     return strcmp(row->stat, stat) == 0;
@@ -99,35 +102,81 @@ static uint64_t count_negative_durations(const struct campaign_tally *tally, con
     return count;
 }
 
-static bool find_missing_values(const struct campaign_tally *tally, const struct script_expect *row,
-                                const struct campaign_metric *metric, struct campaign_shortfall *out)
+/* What a bound's metric lacks. */
+struct absent {
+    uint64_t failed_count;    /* Requests of a load that failed or never ended. */
+    uint64_t held_back_count; /* Those that its closed loop did not send meanwhile. */
+    uint64_t run_count;       /* Runs that held without a value; */
+    uint64_t missing_count;   /* of these, the ones that were cut short or had a setback. */
+    bool may_break_bound;
+};
+
+static struct absent count_absent(const struct campaign_tally *tally, const struct script_expect *row,
+                                  const struct campaign_metric *metric)
 {
     assert(metric->held_run_count <= tally->held);
-    uint64_t run_count = tally->held - metric->held_run_count;
-    uint64_t request_count =
-        campaign_count_of(tally, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, row->of, NULL);
-    double values_per_run = (double)metric->count / fmax((double)metric->held_run_count, 1);
-    double missing_count = (double)request_count + ceil((double)run_count * values_per_run);
-    if (missing_count == 0 || has_count_bound(tally->scenario, row->of) ||
-        holds_at_worst(row, metric, missing_count, (double)request_count)) {
-        return false;
+    struct absent absent = {
+        .failed_count = campaign_count_of(tally, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, row->of, NULL),
+        .held_back_count = campaign_count_of(tally, 1, CHECK_EVIDENCE_REQUESTS_HELD_BACK, row->of, NULL),
+        .run_count = tally->held - metric->held_run_count};
+    uint64_t chosen_count = campaign_count_of(tally, 1, CHECK_EVIDENCE_UNRECORDED_BY_CHOICE, row->of, NULL);
+    if (absent.run_count > chosen_count) { /* A run that is not judged may be among those. */
+        absent.missing_count = absent.run_count - chosen_count;
     }
 
-    const char *subject = "runs have a value";
-    out->kind = CAMPAIGN_REASON_MISSING_VALUES;
-    out->covered = metric->held_run_count;
-    out->demanded = tally->held;
-    if (request_count > 0) {
-        subject = "requests have a latency, since the others failed or never ended";
-        out->kind = CAMPAIGN_REASON_FAILED_REQUESTS;
-        out->covered = metric->count;
-        out->demanded = metric->count + request_count;
+    double values_per_run = (double)metric->count / fmax((double)metric->held_run_count, 1);
+    double slow_count = (double)(absent.failed_count + absent.held_back_count);
+    double value_count = slow_count + ceil((double)absent.missing_count * values_per_run);
+    absent.may_break_bound =
+        !has_count_bound(tally->scenario, row->of) && !holds_at_worst(row, metric, value_count, slow_count);
+    return absent;
+}
+
+/* `shortfall` has the check, and says whether the scenario is strict. */
+static void add_failed_requests(struct campaign_reasons *list, const struct campaign_metric *metric,
+                                const struct absent *absent, struct campaign_shortfall shortfall)
+{
+    uint64_t lost_count = absent->failed_count + absent->held_back_count;
+    bool is_outage = lost_count * 100 > (metric->count + lost_count) * LOST_PERCENT_MAX;
+    shortfall.kind = CAMPAIGN_REASON_FAILED_REQUESTS;
+    shortfall.covered = metric->count;
+    shortfall.demanded = metric->count + absent->failed_count;
+    shortfall.decides &= is_outage && absent->may_break_bound;
+
+    struct sim_text sentence = sim_text_in(shortfall.sentence, sizeof shortfall.sentence);
+    sim_text_add(&sentence,
+                 "%s: only %" PRIu64 " of %" PRIu64
+                 " requests have a latency, since the others failed or never ended",
+                 shortfall.check, shortfall.covered, shortfall.demanded);
+    if (absent->held_back_count > 0) {
+        sim_text_add(&sentence, "; the load would have sent about %" PRIu64 " more meanwhile",
+                     absent->held_back_count);
     }
-    sim_text_append(out->sentence, sizeof out->sentence,
-                    "%s: only %" PRIu64 " of %" PRIu64
-                    " %s; if values may be missing, add a bound on their count",
-                    out->check, out->covered, out->demanded, subject);
-    return true;
+    if (is_outage) {
+        sim_text_add(&sentence, "; that is an outage, with over %d %% lost", LOST_PERCENT_MAX);
+    }
+    campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
+}
+
+/* Likewise. */
+static void add_runs_without_value(struct campaign_reasons *list, const struct campaign_metric *metric,
+                                   const struct absent *absent, struct campaign_shortfall shortfall)
+{
+    shortfall.kind =
+        absent->missing_count > 0 ? CAMPAIGN_REASON_MISSING_VALUES : CAMPAIGN_REASON_UNRECORDED_VALUES;
+    shortfall.covered = metric->held_run_count;
+    shortfall.demanded = metric->held_run_count + absent->run_count;
+    shortfall.decides &= absent->missing_count > 0 && absent->may_break_bound;
+
+    struct sim_text sentence = sim_text_in(shortfall.sentence, sizeof shortfall.sentence);
+    sim_text_add(&sentence, "%s: only %" PRIu64 " of %" PRIu64 " runs have a value", shortfall.check,
+                 shortfall.covered, shortfall.demanded);
+    if (absent->missing_count > 0) {
+        sim_text_add(&sentence,
+                     "; %" PRIu64 " of the others got a failed request or an expired wait, or ended early",
+                     absent->missing_count);
+    }
+    campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
 }
 
 /* The measurement has ended before such a gap did, so its value is only a lower limit. */
@@ -161,19 +210,12 @@ static bool find_open_gaps(const struct campaign_tally *tally, const struct scri
     return true;
 }
 
-static bool find_shortfall_in(const struct campaign_tally *tally, const struct script_expect *row,
-                              struct campaign_shortfall *out)
+static bool find_negative_durations(const struct campaign_tally *tally, const struct script_expect *row,
+                                    const struct campaign_metric *metric, struct campaign_shortfall *out)
 {
-    const struct campaign_metric *metric = campaign_tally_metric(tally, row->of);
-    if (!metric || is_stat(row, "count") || row->parts) {
-        return false;
-    }
-
-    *out = (struct campaign_shortfall){.decides = campaign_has_strict_bounds(tally)};
-    sim_text_append(out->check, sizeof out->check, "expect %s of %s", row->stat, row->of);
     uint64_t negative_count = count_negative_durations(tally, row, metric);
     if (negative_count == 0) {
-        return find_open_gaps(tally, row, out) || find_missing_values(tally, row, metric, out);
+        return false;
     }
 
     out->kind = CAMPAIGN_REASON_NEGATIVE_DURATIONS;
@@ -187,28 +229,43 @@ static bool find_shortfall_in(const struct campaign_tally *tally, const struct s
     return true;
 }
 
-/* A ratio also depends on the values of the point that it divides by. */
-static bool find_bound_shortfall(const struct campaign_tally *tally, const struct script_expect *row,
-                                 struct campaign_shortfall *out)
+/* `tally` may be NULL. */
+static void add_shortfalls_in(struct campaign_reasons *list, const struct campaign_tally *tally,
+                              const struct script_expect *row)
 {
-    if (!row->other) {
-        return find_shortfall_in(tally, row, out);
+    const struct campaign_metric *metric = tally ? campaign_tally_metric(tally, row->of) : NULL;
+    if (!metric || is_stat(row, "count") || row->parts) {
+        return;
     }
 
-    const struct campaign_tally *points[2];
-    campaign_ratio_points(tally, row, points);
-    return (points[0] && find_shortfall_in(points[0], row, out)) ||
-           (points[1] && find_shortfall_in(points[1], row, out));
+    struct campaign_shortfall shortfall = {.decides = campaign_has_strict_bounds(tally)};
+    sim_text_append(shortfall.check, sizeof shortfall.check, "expect %s of %s", row->stat, row->of);
+    if (find_negative_durations(tally, row, metric, &shortfall) || find_open_gaps(tally, row, &shortfall)) {
+        campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
+        return;
+    }
+
+    struct absent absent = count_absent(tally, row, metric);
+    if (absent.failed_count > 0) {
+        add_failed_requests(list, metric, &absent, shortfall);
+    }
+    if (absent.run_count > 0) {
+        add_runs_without_value(list, metric, &absent, shortfall);
+    }
 }
 
-bool campaign_next_shortfall(const struct campaign_tally *tally, size_t *slot, struct campaign_shortfall *out)
+/* A ratio also depends on the values of the point that it divides by. */
+void campaign_add_bound_shortfalls(struct campaign_reasons *list, const struct campaign_tally *tally)
 {
-    while (*slot < tally->scenario->expect_count) {
-        if (find_bound_shortfall(tally, &tally->scenario->expects[(*slot)++], out)) {
-            return true;
+    for (uint32_t slot = 0; slot < tally->scenario->expect_count; slot++) {
+        const struct script_expect *row = &tally->scenario->expects[slot];
+        const struct campaign_tally *points[2] = {tally, NULL};
+        if (row->other) {
+            campaign_ratio_points(tally, row, points);
         }
+        add_shortfalls_in(list, points[0], row);
+        add_shortfalls_in(list, points[1], row);
     }
-    return false;
 }
 
 /* --- options --- */

@@ -8,6 +8,7 @@
  *     --checks NAME       runs in which it examined anything   all runs; one is enough
  *     --max-regression    metrics that the campaign still has  the metrics of the baseline
  *
+ * Two shortfalls of a bound never decide: the loss of a few requests, and a run whose script chose not to record a value.
  * An input that no run has used at all is the subject of inputs.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_VERDICTS_SHORTFALLS_H
@@ -26,9 +27,8 @@ struct campaign_shortfall {
 /* The result borrows the shortfall's texts. */
 struct campaign_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall);
 
-/* These iterate over the shortfalls; `*slot` starts at 0. The second has those that belong to no single scenario. */
-bool campaign_next_shortfall(const struct campaign_tally *tally, size_t *slot,
-                             struct campaign_shortfall *out);
+void campaign_add_bound_shortfalls(struct campaign_reasons *list, const struct campaign_tally *tally);
+/* Iterates from `*slot` = 0. */
 bool campaign_next_checker_shortfall(const struct campaign_tally *tallies, size_t tally_count, size_t *slot,
                                      struct campaign_shortfall *out);
 bool campaign_regression_shortfall(const struct campaign_changes *changes, struct campaign_shortfall *out);

@@ -13,6 +13,7 @@
 #include "sim/script/object.h"
 #include "sim/script/regression/failed_assertion.h"
 #include "sim/script/run/run.h"
+#include "sim/script/run/setbacks.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/run/account.h"
 #include "sim/script/strict/conditions.h"
@@ -184,6 +185,7 @@ struct poll {
     bool is_always;
     bool has_deadline; /* A success after it is a failure. */
     uint64_t limit_ns;
+    uint64_t setbacks_mark;
 };
 
 static int go_on(lua_State *lua, int status, lua_KContext context);
@@ -249,6 +251,7 @@ static int asked(lua_State *lua, int status, lua_KContext context)
         if (run->current) {
             run->current->has_finished_poll = true;
         }
+        script_setbacks_forgive(run, poll->setbacks_mark);
         script_assertion_fulfilled(run);
         script_line_log_settle(run->lines);
         return 0;
@@ -320,6 +323,7 @@ static int begin_poll(lua_State *lua, bool is_always)
     *poll = (struct poll){.deadline_ns = sim_world_now(run->world) + options.limit_ns,
                           .every_ns = options.every_ns,
                           .limit_ns = options.limit_ns,
+                          .setbacks_mark = script_setbacks_mark(run),
                           .has_deadline = script_has_deadline(lua, 2),
                           .is_always = is_always};
     return go_on(lua, LUA_OK, 0);

@@ -133,6 +133,11 @@ void script_load_check_described(lua_State *lua, const struct sim_site_options *
 
 struct latency_metric {
     struct script_run *run;
+    uint32_t closed_clients; /* 0 if the load has a rate. */
+    uint64_t success_count;
+    uint64_t success_ns;    /* The sum of their latencies. */
+    uint64_t failure_count; /* Since the last success, */
+    uint64_t counted_ns;    /* and up to when count_held_back has covered them. */
     char name[];
 };
 
@@ -140,12 +145,35 @@ static void record_latency(void *context, uint64_t latency_ns)
 {
     struct latency_metric *metric = context;
     script_metric_add(metric->run, metric->name, (double)latency_ns / 1e9);
+    metric->success_count++;
+    metric->success_ns += latency_ns;
+    metric->failure_count = 0;
+}
+
+/* A closed loop sends almost nothing during an outage, so its few failures stand for the requests that it would have sent
+ * at its usual pace. One failure for each client is no outage: those requests were in flight when a fault struck. */
+static void count_held_back(struct latency_metric *metric)
+{
+    uint64_t now_ns = sim_world_now(metric->run->world);
+    if (metric->failure_count++ == 0) {
+        metric->counted_ns = now_ns;
+    }
+    if (metric->closed_clients == 0 || metric->failure_count <= metric->closed_clients || metric->success_ns == 0) {
+        return;
+    }
+
+    uint64_t interval_ns = metric->success_ns / metric->success_count / metric->closed_clients + 1;
+    uint64_t count = (now_ns - metric->counted_ns) / interval_ns;
+    metric->counted_ns += count * interval_ns;
+    if (count > 1) { /* The failed request has been counted. */
+        check_evidence_count(sim_world_check(metric->run->world), CHECK_EVIDENCE_REQUESTS_HELD_BACK, metric->name, count - 1);
+    }
 }
 
 /* A request that is merely in flight at the end has broken no bound, unless it is already older than one allows. */
 static void count_miss(void *context, uint64_t age_ns)
 {
-    const struct latency_metric *metric = context;
+    struct latency_metric *metric = context;
     const struct script_scenario *scenario = metric->run->scenario;
     bool is_missing = age_ns == UINT64_MAX;
     for (uint32_t slot = 0; slot < scenario->expect_count; slot++) {
@@ -159,13 +187,21 @@ static void count_miss(void *context, uint64_t age_ns)
         check_evidence_count(sim_world_check(metric->run->world), CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY,
                              metric->name, 1);
     }
+    if (age_ns == UINT64_MAX) {
+        count_held_back(metric);
+    }
 }
 
 /* The registry owns the result, since a load outlives its Lua object. */
-static struct latency_metric *new_latency_metric(lua_State *lua, struct script_run *run, const char *name)
+static struct latency_metric *new_latency_metric(lua_State *lua, struct script_run *run,
+                                                 const struct load_reading *reading)
 {
+    const char *name = reading->metric;
     struct latency_metric *metric = lua_newuserdatauv(lua, sizeof *metric + strlen(name) + 1, 0);
-    metric->run = run;
+    *metric = (struct latency_metric){.run = run};
+    if (reading->options.rate_millihertz == 0) {
+        metric->closed_clients = reading->options.clients;
+    }
     memcpy(metric->name, name, strlen(name) + 1);
     (void)luaL_ref(lua, LUA_REGISTRYINDEX);
     return metric;
@@ -184,7 +220,8 @@ int script_cluster_load(lua_State *lua)
     if (reading.metric) {
         reading.options.on_success = record_latency;
         reading.options.on_miss = count_miss;
-        reading.options.context = new_latency_metric(lua, run, reading.metric);
+        reading.options.context = new_latency_metric(lua, run, &reading);
+        check_evidence_count(sim_world_check(run->world), CHECK_EVIDENCE_LOAD_METRIC, reading.metric, 1);
         sim_activity_begin_recording(run->world);
     }
     if (run->state->tape && run->state->tape->content == SCRIPT_TAPE_MARKS_AND_LOADS) {

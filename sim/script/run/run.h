@@ -35,6 +35,7 @@ struct script_wait {
     uint64_t sent_ns;           /* Likewise, or of a tool. */
     sim_machine_number machine; /* Of a tool. */
     bool is_sleep;
+    uint64_t attempt; /* See setbacks.h. */
 };
 
 /* A coroutine of the scenario: run, what it spawned, calls made by async. */
@@ -141,6 +142,12 @@ struct script_run {
     struct script_place unfinished_poll;       /* The first `eventually` of a background task that has ended in it. */
     sim_machine_number slowed_member;          /* By the last m:slow with a small factor, or 0; */
     struct script_place small_slowdown;        /* and that call. */
+    struct script_setback *setbacks;           /* See setbacks.h. */
+    uint64_t setback_count;                    /* Including those that a retry has taken back. */
+    struct {
+        uint64_t as_down, with_words; /* Members that have ended by themselves, as bits. */
+        bool has_running;
+    } exits_seen; /* See assertions.h. */
 };
 
 /* The run under way; an error when a file is only read. */

@@ -15,6 +15,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/prompt/session.h"
 #include "sim/script/run/account.h"
+#include "sim/script/run/setbacks.h"
 #include "sim/script/run/trial_run.h"
 #include "sim/script/run/waiting.h"
 #include "sim/script/strict/mistakes.h"
@@ -198,7 +199,7 @@ struct script_wait *script_wait_begin(lua_State *lua, const char *what)
     struct script_wait *wait = &run->current->wait;
     assert(!wait->is_waiting);
     drop_answer(wait);
-    *wait = (struct script_wait){.task = run->current, .what = what};
+    *wait = (struct script_wait){.task = run->current, .what = what, .attempt = script_setbacks_attempt(lua)};
     return wait;
 }
 
@@ -333,7 +334,11 @@ static void note_refusal(struct script_run *run, const char *code, bool is_unkno
 
 int script_push_failure(lua_State *lua, const char *code, bool is_unknown)
 {
-    note_refusal(script_state_of(lua)->run, code, is_unknown);
+    struct script_run *run = script_state_of(lua)->run;
+    note_refusal(run, code, is_unknown);
+    if (run && run->current) {
+        script_setbacks_add(lua, run->current->wait.attempt);
+    }
     return script_push_error(lua, code, is_unknown);
 }
 

@@ -8,6 +8,7 @@
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
+#include "sim/script/run/setbacks.h"
 #include "sim/script/strict/ignored_options.h"
 #include "sim/world/client/load.h"
 #include "sim/world/ending/evidence/intent.h"
@@ -107,6 +108,23 @@ static void count_named_checkers(const struct script_run *run)
     }
 }
 
+/* The campaign does not take such a run's value for missing. A run with a finding is not among those that held. */
+static void count_if_unrecorded(const struct script_run *run, const char *metric)
+{
+    struct check *check = sim_world_check(run->world);
+    for (uint32_t slot = 0; slot < run->metric_count; slot++) {
+        if (strcmp(run->metrics[slot].name, metric) == 0) {
+            return;
+        }
+    }
+
+    bool has_finding = check_first(check) || check_first_known(check);
+    if (!has_finding && script_has_run_undisturbed(run) &&
+        !check_has_evidence(check, CHECK_EVIDENCE_UNRECORDED_BY_CHOICE, metric)) {
+        check_evidence_count(check, CHECK_EVIDENCE_UNRECORDED_BY_CHOICE, metric, 1);
+    }
+}
+
 static void count_metrics(const struct script_run *run)
 {
     const struct script_scenario *scenario = run->scenario;
@@ -117,6 +135,7 @@ static void count_metrics(const struct script_run *run)
 
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         const struct script_expect *row = &scenario->expects[i];
+        count_if_unrecorded(run, row->of);
         bool may_be_absent = strcmp(row->stat, "count") == 0 && !is_strict;
         if (!may_be_absent &&
             script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
