@@ -6,7 +6,9 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/catalogue/reliance.h"
 #include "sim/script/lines/log.h"
+#include "sim/script/run/setbacks.h"
 #include "sim/script/run/tasks.h"
+#include "sim/script/strict/results.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -124,9 +126,6 @@ static int push_results(lua_State *lua)
     if (handle->is_cancelled) {
         return script_push_error(lua, base_status_text(BASE_CANCELED), true);
     }
-    if (handle->false_result) {
-        handle->false_result->is_read = true;
-    }
 
     (void)lua_getiuservalue(lua, 1, 1);
     lua_State *thread = lua_tothread(lua, -1);
@@ -138,6 +137,7 @@ static int push_results(lua_State *lua)
         lua_pushvalue(thread, slot);
         lua_xmove(thread, lua, 1);
     }
+    script_setbacks_see_results(lua, lua_gettop(lua) - count + 1, 0); /* No later call repeats a request of cli:async. */
     return count;
 }
 
@@ -145,6 +145,10 @@ static int end_await(lua_State *lua, int status, lua_KContext context)
 {
     (void)status;
     (void)context;
+    const struct handle_object *handle = script_object_at(lua, 1, &script_handle_class);
+    if (handle->false_result && !script_result_is_discarded(lua, "await")) {
+        handle->false_result->is_read = true;
+    }
     return push_results(lua);
 }
 
@@ -188,6 +192,10 @@ static void get_handle(lua_State *lua, const void *object, size_t field)
     if (field == FIELD_done) {
         lua_pushboolean(lua, !handle->task);
         return;
+    }
+
+    if (handle->false_result) {
+        handle->false_result->is_read = true;
     }
 
     int first = lua_gettop(lua) + 1;

@@ -7,8 +7,12 @@
 
 enum { DEPTH_MAX = 6 };
 
-static enum script_result_use use_of(const struct script_node *value, const struct script_node *root,
-                                     int depth);
+struct search {
+    const struct script_node *root;
+    bool follows_variables; /* Otherwise an assignment counts as a use. */
+};
+
+static enum script_result_use use_of(const struct script_node *value, const struct search *search, int depth);
 
 static enum script_result_use wider(enum script_result_use one, enum script_result_use other)
 {
@@ -21,8 +25,8 @@ static bool calls(const struct script_node *node, struct base_bytes name)
            base_bytes_equal(script_node_callee(node)->token, name);
 }
 
-static enum script_result_use use_of_variables(const struct script_node *targets,
-                                               const struct script_node *root, int depth)
+static enum script_result_use use_of_variables(const struct script_node *targets, const struct search *search,
+                                               int depth)
 {
     enum script_result_use use = SCRIPT_RESULT_IGNORED;
     for (const struct script_node *target = targets->first; target; target = target->next) {
@@ -33,23 +37,24 @@ static enum script_result_use use_of_variables(const struct script_node *targets
         for (const struct script_node *name = target->symbol->uses; name; name = name->next_use) {
             bool is_declaration = name == target->symbol->uses && !target->symbol->is_global;
             if (!is_declaration && !script_node_is_assigned(name)) {
-                use = wider(use, use_of(name, root, depth));
+                use = wider(use, use_of(name, search, depth));
             }
         }
     }
     return use;
 }
 
-static enum script_result_use use_by_callers(const struct script_node *function,
-                                             const struct script_node *root, int depth)
+static enum script_result_use use_by_callers(const struct script_node *function, const struct search *search,
+                                             int depth)
 {
     const struct script_node *name = function ? script_node_receiver(function) : NULL;
     bool has_caller = false;
     enum script_result_use use = SCRIPT_RESULT_IGNORED;
-    for (const struct script_node *node = root; name && node; node = script_node_after(node, root)) {
+    for (const struct script_node *node = search->root; name && node;
+         node = script_node_after(node, search->root)) {
         if (calls(node, name->token)) {
             has_caller = true;
-            use = wider(use, use_of(node, root, depth));
+            use = wider(use, use_of(node, search, depth));
         }
     }
 
@@ -59,8 +64,7 @@ static enum script_result_use use_by_callers(const struct script_node *function,
     return use;
 }
 
-static enum script_result_use use_of(const struct script_node *value, const struct script_node *root,
-                                     int depth)
+static enum script_result_use use_of(const struct script_node *value, const struct search *search, int depth)
 {
     const struct script_node *list = value->parent;
     if (list->kind == SCRIPT_NODE_BLOCK) {
@@ -72,10 +76,11 @@ static enum script_result_use use_of(const struct script_node *value, const stru
 
     const struct script_node *user = list->parent;
     if (user->kind == SCRIPT_NODE_LOCAL || user->kind == SCRIPT_NODE_ASSIGN) {
-        return use_of_variables(user->first, root, depth + 1);
+        return search->follows_variables ? use_of_variables(user->first, search, depth + 1)
+                                         : SCRIPT_RESULT_READ;
     }
     if (user->kind == SCRIPT_NODE_RETURN) {
-        return use_by_callers(script_node_function(user), root, depth + 1);
+        return use_by_callers(script_node_function(user), search, depth + 1);
     }
     if (script_calls_global(user, "expect") || script_calls_global(user, "assert")) {
         return value == list->first ? SCRIPT_RESULT_ASSERTED : SCRIPT_RESULT_IGNORED;
@@ -83,11 +88,12 @@ static enum script_result_use use_of(const struct script_node *value, const stru
     return SCRIPT_RESULT_READ;
 }
 
-enum script_result_use script_result_use_of(lua_State *lua, const char *method)
+static enum script_result_use find_use(lua_State *lua, const char *method, bool follows_variables)
 {
     struct script_place place;
     if (!script_where(lua, &place, NULL)) {
-        return SCRIPT_RESULT_IGNORED; /* A task ends with a tail call. */
+        /* A task ends with a tail call, so the value becomes the task's result. */
+        return follows_variables ? SCRIPT_RESULT_IGNORED : SCRIPT_RESULT_READ;
     }
     if (!place.source->tree) {
         return SCRIPT_RESULT_READ;
@@ -95,6 +101,7 @@ enum script_result_use script_result_use_of(lua_State *lua, const char *method)
 
     /* After a tail call, the line is that of a caller, which names another function. */
     const struct script_node *root = place.source->tree->root;
+    const struct search search = {root, follows_variables};
     enum script_result_use of_method = SCRIPT_RESULT_IGNORED;
     enum script_result_use of_others = SCRIPT_RESULT_IGNORED;
     bool names_method = false;
@@ -106,10 +113,20 @@ enum script_result_use script_result_use_of(lua_State *lua, const char *method)
 
         if (calls(node, base_bytes_of(method))) {
             names_method = true;
-            of_method = wider(of_method, use_of(node, root, 0));
+            of_method = wider(of_method, use_of(node, &search, 0));
         } else {
-            of_others = wider(of_others, use_of(node, root, 0));
+            of_others = wider(of_others, use_of(node, &search, 0));
         }
     }
     return names_method ? of_method : of_others;
+}
+
+enum script_result_use script_result_use_of(lua_State *lua, const char *method)
+{
+    return find_use(lua, method, true);
+}
+
+bool script_result_is_discarded(lua_State *lua, const char *method)
+{
+    return find_use(lua, method, false) == SCRIPT_RESULT_IGNORED;
 }

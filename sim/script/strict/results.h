@@ -12,5 +12,7 @@ enum script_result_use {
 };
 
 enum script_result_use script_result_use_of(lua_State *lua, const char *method);
+/* Whether the call is a statement, also by way of functions that return its result. `local _ = …` is none. */
+bool script_result_is_discarded(lua_State *lua, const char *method);
 
 #endif

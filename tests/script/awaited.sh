@@ -1,0 +1,44 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# awaited.sh PROGRAM: an `await` that discards a task's false result does not count as reading it.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
+discarded='the task returned false, but its result is discarded'
+
+test_case "the statement is an error in a strict scenario, and otherwise a warning"
+gives 2 "awaited.lua:9: $discarded" run "$here/awaited.lua" --seeds 1
+sed 's/strict = true, //' "$here/awaited.lua" >lenient.lua
+gives 0 "warning: .*$discarded" run lenient.lua --seeds 1
+
+# after STATUS STATEMENTS: they follow the spawn of the task `t`, which returns false.
+after() {
+    test_case "$2"
+    runs "$1" '' "c:await_healthy()
+        local t = spawn(function() sleep(1) return now() < 0 end)
+        $2" 'strict = true,'
+    [ "$1" = 0 ] || has "$discarded"
+}
+after 2 'sleep(2) t:await()'
+after 2 'for _, one in ipairs { t } do one:await() end'
+after 2 'local function join(one) return one:await() end
+    join(t)'
+after 2 'spawn(function() t:await() end)'
+after 0 'local _ = t:await()'
+after 0 'expect(not t:await())'
+after 0 'if t:await() then sleep(1) end'
+after 0 'local function join(one) return one:await() end
+    expect(join(t) == false)'
+after 0 'expect(spawn(function() return t:await() end):await() == false)'
+after 0 't:await()
+    expect(t.value == false)'
+after 0 't:await()
+    expect(t:await() == false)'
+
+test_case "a true result, no result and a failed request may be discarded"
+runs 0 held "c:await_healthy() expect(c:client():put('k', 'v'))
+    spawn(function() return true end):await()
+    spawn(function() end):await()
+    spawn(function() return c:client():compact(999) end):await()" "strict = true, intends = { 'failed_requests' },"
+finish
