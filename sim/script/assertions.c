@@ -5,7 +5,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/assertions.h"
 
+#include "sim/script/bindings/member.h"
 #include "sim/script/catalogue/reliance.h"
+#include "sim/world/ending/evidence/exits.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/world/ending/evidence/used.h"
 #include "sim/world/faults/spans.h"
@@ -22,6 +24,44 @@ uint64_t script_known_losses(const struct script_run *run)
         return 0;
     }
     return sim_served_lost_members(run->world) & (is_injecting(run) ? UINT64_MAX : task->known_losses);
+}
+
+bool script_is_called_by_scenario(lua_State *lua)
+{
+    const struct script_state *state = script_state_of(lua);
+    lua_Debug frame;
+    for (int level = 1; lua_getstack(lua, level, &frame) == 1; level++) {
+        (void)lua_getinfo(lua, "S", &frame);
+        if (strcmp(frame.what, "C") != 0) {
+            return script_source_named(state->sources, frame.source) != NULL;
+        }
+    }
+    return false;
+}
+
+void script_member_state_read(lua_State *lua, sim_machine_number member, bool is_alive, bool wants_words)
+{
+    struct script_run *run = script_state_of(lua)->run;
+    if (is_alive) {
+        run->exits_seen.has_running |= run->current && !wants_words;
+    } else if (run->current && (sim_exits_members(run->world) & script_member_bit(member)) &&
+               script_is_called_by_scenario(lua)) {
+        *(wants_words ? &run->exits_seen.with_words : &run->exits_seen.as_down) |= script_member_bit(member);
+    }
+}
+
+void script_exits_seen(struct script_run *run, bool is_asserted)
+{
+    uint64_t members = run->exits_seen.with_words;
+    if (!run->exits_seen.has_running) {
+        members |= run->exits_seen.as_down;
+    }
+    memset(&run->exits_seen, 0, sizeof run->exits_seen);
+
+    bool is_monitor = run->current && run->current->is_background && !is_asserted;
+    if (members != 0 && !is_monitor) {
+        sim_exits_awaited(run->world, members, is_asserted);
+    }
 }
 
 void script_request_used(lua_State *lua, const struct wire_request *request)
@@ -70,13 +110,15 @@ void script_assertion_begun(struct script_run *run)
         sim_used_asserted(run->world, is_in_control ? UINT32_MAX : task->known_workloads);
     }
     run->expects++;
+    script_exits_seen(run, true);
     sim_served_asserted(run->world);
     sim_served_observed(run->world, script_known_losses(run));
 }
 
 /* It has waited for a change, so it is no monitor. */
-void script_assertion_fulfilled(const struct script_run *run)
+void script_assertion_fulfilled(struct script_run *run)
 {
+    script_exits_seen(run, true);
     sim_used_asserted(run->world, UINT32_MAX);
     sim_served_observed(run->world, sim_served_lost_members(run->world));
 }

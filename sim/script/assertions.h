@@ -8,9 +8,16 @@
 /* The current task or a callback evaluates an assertion, or begins one that takes time. */
 void script_assertion_begun(struct script_run *run);
 /* The condition of `eventually` has become true. */
-void script_assertion_fulfilled(const struct script_run *run);
+void script_assertion_fulfilled(struct script_run *run);
 /* The lost members to which an assertion made now can refer, as bits by number. */
 uint64_t script_known_losses(const struct script_run *run);
+/* The script reads a member's `alive`, or its `exit` if `wants_words`. */
+void script_member_state_read(lua_State *lua, sim_machine_number member, bool is_alive, bool wants_words);
+/* Tells the simulation which exits the current task has seen since it last waited or asserted. A look at the members that
+ * run too, as in a loop over all of them, singles out none. */
+void script_exits_seen(struct script_run *run, bool is_asserted);
+/* Whether the running C function was called by the scenario's code, and not by Faultline's own Lua. */
+bool script_is_called_by_scenario(lua_State *lua);
 /* The script makes this request, or looks at its results. */
 void script_request_used(lua_State *lua, const struct wire_request *request);
 /* The same for requests of any kind that concern only these keys and this lease, unless it is 0. */

@@ -31,6 +31,7 @@ faultline_sources(sim
         ending/ending.c
         ending/evidence/clusters.c
         ending/evidence/configurations.c
+        ending/evidence/exits.c
         ending/evidence/grace.c
         ending/evidence/intent.c
         ending/evidence/left_out.c

@@ -4,6 +4,7 @@
 #include "sim/check/raft/preconditions.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/data/durations.h"
+#include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
@@ -67,21 +68,7 @@ void sim_member_assign(struct sim_world *world, sim_machine_number member, uint6
 
 uint64_t sim_voters(struct sim_world *world)
 {
-    uint64_t highest = 0;
-    const struct raft_conf_state *newest = NULL;
-    for (uint32_t number = 1; number <= world->member_count; number++) {
-        struct sim_machine *machine = world->machines[number];
-        if (!machine->is_alive || !sim_member_is_current(world, number)) {
-            continue;
-        }
-        struct member_status status;
-        world->target->status(machine, &status);
-        const struct raft_conf_state *own = world->target->configuration(machine);
-        if (own && own->voters.count > 0 && status.applied >= highest) {
-            highest = status.applied;
-            newest = own;
-        }
-    }
+    const struct raft_conf_state *newest = sim_configuration_of_cluster(world);
     uint64_t voters = 0;
     for (uint32_t number = 1; number <= world->member_count; number++) {
         bool is_voter = newest ? false : number <= world->options.cluster.members;

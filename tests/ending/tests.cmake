@@ -5,6 +5,8 @@ faultline_test(ending . SOURCES campaign_rig.c law.c test_conclusion.c test_conv
 
 # The code that gathers their facts.
 faultline_test_script(ending_cores "sim" ending/cores.sh $<TARGET_FILE:faultline>)
+faultline_test_script(ending_exits "sim" ending/exits.sh $<TARGET_FILE:faultline> core)
+faultline_test_script(ending_exits_etcd "server;unsanitized" ending/exits.sh $<TARGET_FILE:faultline> etcd)
 foreach(part deadlines hindrances leaders probes refusals)
     faultline_test_script(ending_server_${part} "server" ending/servers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER} ${part})
 endforeach()

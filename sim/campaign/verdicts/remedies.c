@@ -28,6 +28,8 @@ static const struct {
      {"correct the program's command, key or pattern", "the-program-showed-no-sign-of-health"}},
     {CHECK_EVIDENCE_GAVE_UP_START,
      {"correct its options; after a wipe, use c:replace_member", "a-member-refused-to-start"}},
+    {CHECK_EVIDENCE_GAVE_UP_EXIT,
+     {"remove the cause of its exit, or await that", "a-member-ended-by-itself"}},
 };
 
 static const struct campaign_remedy of_other = {"see where it stops, with replay -v",

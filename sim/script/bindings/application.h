@@ -27,5 +27,7 @@ void script_app_listen(struct script_run *run);
 /* The methods `on` and `await` of an application or a member, which is at index 1. */
 int script_output_on(lua_State *lua, sim_machine_number machine);
 int script_output_await(lua_State *lua, sim_machine_number machine);
+/* Whether the pattern of the member's last successful m:await matches these words. */
+bool script_output_has_awaited(lua_State *lua, sim_machine_number member, const char *words);
 
 #endif

@@ -33,6 +33,8 @@ struct delivery {
 /* Registry keys of the functions as they were before a scenario could replace them. */
 static const char match_key;
 static const char sometimes_key;
+/* The registry's table has the pattern of each member's last successful m:await. */
+static const char awaited_table[] = "awaited lines";
 
 static const char app_await[] = "a:await";
 static const char member_await[] = "m:await";
@@ -244,7 +246,26 @@ static int end_await(lua_State *lua, int status, lua_KContext context)
         script_fail(lua, "%s: %s printed no line that matches \"%.100s\" within %s%s%s", wait->what,
                     view.name, lua_tostring(lua, 2), limit, state, view.exit);
     }
-    return push_captures(lua, script_wait_response(wait)->keys[0], *(const struct base_bytes *)wait->object);
+
+    const struct base_bytes pattern = *(const struct base_bytes *)wait->object;
+    if (wait->what == member_await) {
+        (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, awaited_table);
+        (void)lua_pushlstring(lua, (const char *)pattern.data, pattern.size);
+        lua_rawseti(lua, -2, (lua_Integer)wait->number);
+        lua_pop(lua, 1);
+    }
+    return push_captures(lua, script_wait_response(wait)->keys[0], pattern);
+}
+
+bool script_output_has_awaited(lua_State *lua, sim_machine_number member, const char *words)
+{
+    int top = lua_gettop(lua);
+    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, awaited_table);
+    bool has_matched =
+        lua_rawgeti(lua, -1, member) == LUA_TSTRING &&
+        push_captures(lua, base_bytes_of(words), script_check_bytes(lua, top + 2, member_await)) > 0;
+    lua_settop(lua, top);
+    return has_matched;
 }
 
 int script_output_await(lua_State *lua, sim_machine_number machine)

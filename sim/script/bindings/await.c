@@ -1,12 +1,15 @@
 /* Native waits for a state of the cluster: looked at when something has changed, and
  * given up, with the scenario, at their deadline. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/assertions.h"
+#include "sim/script/bindings/application.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/text.h"
 #include "sim/world/client/load.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/ending/evidence/exits.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/script/needs.h"
 
@@ -61,6 +64,22 @@ static _Noreturn void fail_late_because(lua_State *lua, const struct script_wait
 static _Noreturn void fail_late(lua_State *lua, const struct script_wait *wait, const char *expected)
 {
     fail_late_because(lua, wait, expected, "");
+}
+
+/* A wait for all live members has succeeded. It has left out any that has ended by itself. */
+static void note_left_out(lua_State *lua)
+{
+    struct sim_world *world = script_state_of(lua)->run->world;
+    uint64_t ended = sim_exits_members(world);
+    for (sim_machine_number member = 1; ended != 0 && member <= sim_member_count(world); member++) {
+        struct sim_member_view view;
+        sim_member_view(world, member, false, &view);
+        if ((ended & script_member_bit(member)) && script_output_has_awaited(lua, member, view.exit)) {
+            sim_exits_awaited(world, script_member_bit(member), false);
+        }
+    }
+    script_exits_seen(script_state_of(lua)->run, false);
+    sim_exits_meet_wait(world);
 }
 
 /* --- await_leader --- */
@@ -127,6 +146,9 @@ static int end_applied(lua_State *lua, int status, lua_KContext context)
         char expected[64];
         (void)snprintf(expected, sizeof expected, "index %llu applied", (unsigned long long)wait->number);
         fail_late(lua, wait, expected);
+    }
+    if (wait->members == 0) {
+        note_left_out(lua);
     }
     return 0;
 }
@@ -228,6 +250,7 @@ static int end_converged(lua_State *lua, int status, lua_KContext context)
         check_limit(sim_world_check(run->world), CHECK_LIMIT_EVIDENCE, CHECK_BIT(EXPECT),
                     "c:await_converged waited only for a leader, because a driver shows no indexes or hashes");
     }
+    note_left_out(lua);
     return 0;
 }
 
@@ -349,6 +372,7 @@ static int ask_next(lua_State *lua, int status, lua_KContext context)
         fail_unled(lua, wait);
     }
     if (missing == 0) {
+        note_left_out(lua);
         return 0;
     }
     if (healthy->needs_login && (missing & sim_voters(run->world)) != 0) {

@@ -4,6 +4,7 @@
 #include "core/host.h"
 #include "sim/script/api.h"
 #include "sim/script/arguments.h"
+#include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
@@ -281,12 +282,14 @@ static void get_member(lua_State *lua, const void *object, size_t field)
         script_push_member(lua, view.leader);
         break;
     case FIELD_alive:
+        script_member_state_read(lua, view.number, view.alive, false);
         lua_pushboolean(lua, view.alive);
         break;
     case FIELD_paused:
         lua_pushboolean(lua, view.paused);
         break;
     case FIELD_exit:
+        script_member_state_read(lua, view.number, view.alive, true);
         (void)lua_pushstring(lua, view.exit && view.exit[0] ? view.exit : NULL);
         break;
     case FIELD_now:

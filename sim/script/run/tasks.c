@@ -516,6 +516,7 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
         task->known_losses = UINT64_MAX;
     }
     task->arguments = 0;
+    script_exits_seen(run, false);
     /* A call that was answered at once has made the task ready again, and its answer is still unread. */
     if (task->wait.answer && !task->wait.is_waiting && !task->is_ready) {
         drop_answer(&task->wait);

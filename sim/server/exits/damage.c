@@ -205,6 +205,14 @@ static bool follows_failed_write(const struct server_exit *exit)
     return is_of_driver && has_met_error && is_recent(node, damage->failed_write_ns) && !exit->is_bad_access;
 }
 
+bool server_damage_is_disk_error(const struct server_exit *exit)
+{
+    bool has_incomplete_files = delivered_bad_data(exit) && !damage_of(exit->node)->has_corruption;
+    return follows_failed_write(exit) ||
+           (delivered_error(exit) && is_declared(exit, SIM_DAMAGE_DISK_ERROR)) ||
+           (has_incomplete_files && is_declared(exit, SIM_DAMAGE_BAD_DATA));
+}
+
 const char *server_damage_explaining(const struct server_exit *exit)
 {
     for (int kind = 0; kind < SIM_DAMAGE_KIND_COUNT; kind++) {

@@ -179,6 +179,8 @@ bool server_message_matches(const char *text, const char *pattern);
 void server_damage_see_line(struct server_node *node, const char *line);
 /* The delivered damage for which the exit's message is declared, or NULL. */
 const char *server_damage_explaining(const struct server_exit *exit);
+/* Whether an error of the disk is such damage, also by way of the files that it has left incomplete. */
+bool server_damage_is_disk_error(const struct server_exit *exit);
 /* For an exit that nothing explains: adds a note on the damage that has reached it. Returns true if the note proposes
  * a declaration. */
 bool server_damage_add_note(const struct server_exit *exit, struct check_finding *finding);

@@ -24,6 +24,7 @@
 #include "sim/server/containers/services.h"
 #include "sim/server/kubernetes/pods.h"
 #include "sim/server/machine/processes.h"
+#include "sim/world/ending/evidence/exits.h"
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/supervision.h"
 #include "sim/world/steps/steps.h"
@@ -143,6 +144,9 @@ static bool damaged(struct server_exit *exit)
     const char *cause = exit->end == MEMBER_END_REMOVED ? NULL : server_damage_explaining(exit);
     if (cause) {
         server_excuse_exit(exit->node, cause, exit->text);
+    }
+    if (cause && !exit->child && sim_is_member(exit->node->machine) && server_damage_is_disk_error(exit)) {
+        sim_exits_explained_by_disk(exit->node->machine);
     }
     return cause != NULL;
 }

@@ -3,6 +3,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/world/ending/evidence/configurations.h"
+#include "sim/world/ending/evidence/exits.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/processes.h"
@@ -36,6 +37,9 @@ static void report_exit(const struct sim_machine *machine)
         stop.is_anyone_harmed |= world->machines[number]->is_harmed;
     }
     check_stopped(world->check, world->now_ns, machine->number, &stop);
+    if (!sim_world_can(world, SIM_CAN_PROCESSES)) {
+        sim_exits_list(machine);
+    }
 }
 
 void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool is_silent)

@@ -51,3 +51,23 @@ void sim_configuration_remember(const struct sim_machine *member)
     *served->configurations[member->number] = *newest.state;
     served->members[member->number].applied = newest.applied;
 }
+
+const struct raft_conf_state *sim_configuration_of_cluster(const struct sim_world *world)
+{
+    uint64_t highest = 0;
+    const struct raft_conf_state *newest = NULL;
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        struct sim_machine *machine = world->machines[number];
+        if (!machine->is_alive || !sim_member_is_current(world, number)) {
+            continue;
+        }
+        struct member_status status;
+        world->target->status(machine, &status);
+        const struct raft_conf_state *own = world->target->configuration(machine);
+        if (own && own->voters.count > 0 && status.applied >= highest) {
+            highest = status.applied;
+            newest = own;
+        }
+    }
+    return newest;
+}

@@ -43,10 +43,11 @@ void sim_served_observed(struct sim_world *world, uint64_t lost)
 {
     struct sim_served *served = world->served;
     served->history.assertion_count++;
+    served_assert_exits(world, lost);
     served->history.asserted_lost = (served->history.asserted_lost | lost) & sim_served_lost_members(world);
 }
 
-static struct ending_start observe_start(const struct sim_machine *member)
+struct ending_start served_observe_start(const struct sim_machine *member)
 {
     const struct sim_world *world = member->world;
     const struct sim_boot *boot = &member->as_member.boot;
@@ -72,7 +73,8 @@ void sim_served_never_started(const struct sim_machine *member)
         [ENDING_DELAY_BY_HOLD] = "while the scenario was delaying one of its threads",
     };
     struct sim_world *world = member->world;
-    enum ending_delay delay = ending_rule_on_delay(observe_start(member), served_observe_scenario(world));
+    enum ending_delay delay =
+        ending_rule_on_delay(served_observe_start(member), served_observe_scenario(world));
     if (delay != ENDING_DELAY_UNEXPLAINED) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "a member never finished its start, %s", clauses[delay]);
@@ -95,7 +97,7 @@ void served_check_refusals(struct sim_world *world)
         const struct sim_machine *machine = world->machines[number];
         struct ending_fate fate = served_observe_fate(machine);
         enum ending_refusal refusal =
-            ending_rule_on_refusal(&fate, observe_start(machine), served_observe_scenario(world));
+            ending_rule_on_refusal(&fate, served_observe_start(machine), served_observe_scenario(world));
 
         if (refusal == ENDING_REFUSAL_INTENDED) {
             check_fact_waived(world->check, CHECK_FACT_PROCESSES,
@@ -106,6 +108,8 @@ void served_check_refusals(struct sim_world *world)
                                "%s refused to start and stays down (%s). If that is intended, declare "
                                "intends = { \"refused_start\" }",
                                machine->name, machine->exit);
+        } else {
+            served_check_exit(world, number);
         }
     }
 }

@@ -46,6 +46,8 @@ void sim_served_starting(const struct sim_machine *member)
     struct served_member *own = &served->members[member->number];
     served->history.has_started = true;
     own->started_ns = member->world->now_ns;
+    own->is_exit_awaited = false;
+    own->is_exit_from_disk = false;
     own->started_empty = !member->has_started || member->is_wiped;
     if (own->started_empty) {
         own->epoch = served->epoch;

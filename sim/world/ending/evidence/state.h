@@ -17,6 +17,15 @@ struct served_member {
     uint64_t started_ns;
     raft_index
         applied; /* By an earlier process on the same data, with its entry of `configurations`; or 0. */
+    bool is_exit_awaited, is_exit_from_disk; /* Of its latest process; see exits.h. */
+};
+
+/* An exit that a wait for all live members has met. */
+struct served_exit {
+    bool is_met;
+    uint32_t life;
+    struct ending_exit facts;
+    char words[sizeof((struct sim_machine *)0)->exit];
 };
 
 struct served_client {
@@ -28,7 +37,8 @@ struct served_client {
 struct sim_served {
     struct served_member members[SIM_MEMBERS_MAX + 1];
     struct raft_conf_state *configurations[SIM_MEMBERS_MAX + 1]; /* See configurations.h. */
-    struct served_client *clients;                               /* By machine. */
+    struct served_exit exits[SIM_MEMBERS_MAX + 1];
+    struct served_client *clients; /* By machine. */
     uint32_t client_count, client_capacity;
     struct sim_recovery *recovery;
     struct ending_streak *streaks; /* See refusals.c; NULL until it is needed. */
@@ -61,7 +71,13 @@ struct ending_run served_observe_run(const struct sim_world *world);
 
 /* outage.c */
 struct ending_fate served_observe_fate(const struct sim_machine *member);
+struct ending_start served_observe_start(const struct sim_machine *member);
 void served_check_refusals(struct sim_world *world);
+
+/* exits.c */
+/* An assertion has taken the loss of these members into account. */
+void served_assert_exits(struct sim_world *world, uint64_t lost);
+void served_check_exit(struct sim_world *world, uint32_t number);
 
 /* clusters.c */
 struct served_client *served_client_at(struct sim_served *served, uint32_t number);

@@ -37,12 +37,9 @@ static bool has_own_addresses(struct ending_start start)
            start.has_own_url;
 }
 
-enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struct ending_start start,
-                                           struct ending_scenario scenario)
+static enum ending_refusal rule_on_loss(struct ending_start start, struct ending_scenario scenario)
 {
-    bool has_refused =
-        is_down_with_disk(fate) && (fate->end == MEMBER_END_BOOTSTRAP || fate->end == MEMBER_END_OPTIONS);
-    if (!has_refused || ending_comes_back(fate) || scenario.exceeds_tolerance || scenario.is_trial) {
+    if (scenario.exceeds_tolerance || scenario.is_trial) {
         return ENDING_NO_OBJECTION;
     }
     if (ending_intends(scenario, SIM_INTENT_REFUSED_START)) {
@@ -55,6 +52,31 @@ enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struc
         return ENDING_NO_OBJECTION;
     }
     return ENDING_REFUSAL_UNEXPLAINED;
+}
+
+enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struct ending_start start,
+                                           struct ending_scenario scenario)
+{
+    bool has_refused =
+        is_down_with_disk(fate) && (fate->end == MEMBER_END_BOOTSTRAP || fate->end == MEMBER_END_OPTIONS);
+    if (!has_refused || ending_comes_back(fate)) {
+        return ENDING_NO_OBJECTION;
+    }
+    return rule_on_loss(start, scenario);
+}
+
+bool ending_has_ended_itself(const struct ending_fate *fate)
+{
+    bool was_ended = fate->was_killed || fate->end == MEMBER_END_STOPPED;
+    return is_down_with_disk(fate) && !was_ended && ending_is_missed(fate, false);
+}
+
+enum ending_refusal ending_rule_on_exit(struct ending_exit exit, struct ending_scenario scenario)
+{
+    if (exit.is_awaited || exit.follows_disk_error || exit.has_supervisor_restarted) {
+        return ENDING_NO_OBJECTION;
+    }
+    return rule_on_loss(exit.start, scenario);
 }
 
 enum ending_delay ending_rule_on_delay(struct ending_start start, struct ending_scenario scenario)

@@ -2,7 +2,8 @@
  *
  * A member that the final healing restarts is not lost, and neither is one that has only just begun to start. A scenario
  * may mean a member to refuse its start. It declares that or, unless it is strict, configures the member itself or makes
- * an assertion once the member is lost. */
+ * an assertion once the member is lost. The same goes for any member that ends by itself, if a wait for all live members
+ * has then left it out. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ENDING_RULES_FATE_H
 #define SIM_WORLD_ENDING_RULES_FATE_H
@@ -29,6 +30,14 @@ struct ending_start {
     bool is_loss_asserted;
 };
 
+/* An exit that such a wait has met. */
+struct ending_exit {
+    struct ending_start start;
+    bool is_awaited;
+    bool follows_disk_error;
+    bool has_supervisor_restarted;
+};
+
 enum ending_refusal { ENDING_NO_OBJECTION, ENDING_REFUSAL_INTENDED, ENDING_REFUSAL_UNEXPLAINED };
 enum ending_delay {
     ENDING_DELAY_UNEXPLAINED,
@@ -44,6 +53,9 @@ bool ending_is_lost(const struct ending_fate *fate, uint64_t now_ns);
 bool ending_is_missed(const struct ending_fate *fate, bool is_replaced);
 enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struct ending_start start,
                                            struct ending_scenario scenario);
+/* Whether it is down although no fault, request, removal or wipe has ended it. */
+bool ending_has_ended_itself(const struct ending_fate *fate);
+enum ending_refusal ending_rule_on_exit(struct ending_exit exit, struct ending_scenario scenario);
 /* What the scenario has done to keep a starting member waiting. */
 enum ending_delay ending_rule_on_delay(struct ending_start start, struct ending_scenario scenario);
 
