@@ -158,7 +158,7 @@ target_link_options(sim_affinity PRIVATE
     LINKER:--wrap=sched_getcpu,--wrap=sched_getaffinity,--wrap=sched_setaffinity,--wrap=clock_gettime,--wrap=fopen)
 
 faultline_test(check . SOURCES rig.c test_bootstrap.c test_calm.c test_catchup.c test_configuration.c test_election.c test_forms.c test_history.c
-    test_import.c test_leading.c test_lease.c test_linear.c test_log.c test_persisted.c test_reply.c test_restraint.c test_service.c test_sheet.c test_signature.c test_sticky.c test_store.c test_thrift.c
+    test_import.c test_leading.c test_lease.c test_lease_queue.c test_linear.c test_log.c test_persisted.c test_reply.c test_restraint.c test_service.c test_sheet.c test_signature.c test_sticky.c test_store.c test_thrift.c
     test_electability.c test_finding.c test_survival.c test_unpack.c test_watch.c
     client_rig.c test_client.c test_permission.c test_client_random.c test_peer_traffic.c
     NEEDS PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD)
@@ -234,6 +234,10 @@ faultline_test_script(help "campaign" campaign/help.sh $<TARGET_FILE:faultline>)
 faultline_test_script(campaign_layout "campaign" campaign/layout.sh $<TARGET_FILE:faultline>)
 add_test(NAME campaign_reasons COMMAND ${limited} 600 python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/campaign/reasons.py $<TARGET_FILE:faultline>)
 set_tests_properties(campaign_reasons PROPERTIES LABELS "campaign;reports" TIMEOUT ${hang_timeout})
+faultline_test_script(campaign_bounds "campaign;script" campaign/bounds.sh $<TARGET_FILE:faultline>)
+faultline_test_script(campaign_warnings "campaign;reports" campaign/warnings.sh $<TARGET_FILE:faultline>)
+faultline_test_script(script_awaited "script" script/awaited.sh $<TARGET_FILE:faultline>)
+faultline_test_script(check_leases "check;server;unsanitized" check/leases.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(campaign_guesses "campaign" campaign/guesses.sh $<TARGET_FILE:faultline>)
 faultline_test_script(four_jobs "server;unsanitized" server/four_jobs.sh ${PROJECT_BINARY_DIR})
 faultline_test_script(check_selection "check;campaign" check/selection.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)

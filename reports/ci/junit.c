@@ -117,7 +117,7 @@ static void write_figures(struct report_xml *writer, const struct campaign *camp
         report_xml_text(writer, text);
     }
     for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
-        if (campaign_reason_row(reason->kind)->form != CAMPAIGN_FORM_RUNS && reason->verdict != CAMPAIGN_VERDICT_VIOLATED) {
+        if (!reason->failure && reason->verdict != CAMPAIGN_VERDICT_VIOLATED) {
             write_reason_as_text(writer, reason);
         }
     }

@@ -13,6 +13,7 @@
 #include "reports/origin.h"
 #include "reports/scripts.h"
 #include "sim/campaign/exhaust/plan.h"
+#include "sim/campaign/ignored.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/selection.h"
@@ -306,6 +307,18 @@ static void load_params(struct report_loaded *all)
     plan->params = all->params;
 }
 
+static void load_ignored(struct report_loaded *all)
+{
+    sqlite3_stmt *row = NULL;
+    (void)sqlite3_prepare_v2(all->handle, "SELECT substr(name, 9) FROM about WHERE name LIKE 'ignored:%'", -1, &row, NULL);
+    while (report_db_next(row)) {
+        char *sentence = report_db_text(row, 0);
+        campaign_ignored_add(&all->campaign.plan, sentence);
+        free(sentence);
+    }
+    (void)sqlite3_finalize(row);
+}
+
 static void load_tally(struct report_loaded *all, struct report_db_reader *reader, size_t slot)
 {
     struct campaign_tally *tally = &all->campaign.tallies[slot];
@@ -420,6 +433,7 @@ struct report_loaded *report_db_load_accepting(const char *path, const char *con
     all->options.bugs = &all->bugs;
     report_db_read_functions(all->handle, &all->functions);
     all->options.functions = all->functions.count > 0 ? &all->functions : NULL;
+    load_ignored(all);
     report_db_find_gaps(all->handle, &all->campaign);
     campaign_inputs_conclude(&all->campaign);
     for (size_t i = 0; i < all->count; i++) {

@@ -244,6 +244,10 @@ void report_db_put_plan(struct report_db *db, const struct campaign_plan *plan,
         report_db_put(db, "INSERT OR REPLACE INTO asked VALUES(?,?,?,?)", db->part, place,
                       words->items[i].option, words->items[i].value, NULL);
     }
+    for (size_t i = 0; i < plan->ignored_count; i++) {
+        report_db_put(db, "INSERT OR REPLACE INTO about VALUES('ignored:' || ?, 'yes')", plan->ignored[i],
+                      NULL);
+    }
     put_ranges(db, plan);
     put_system(db, plan);
     report_db_put_bugs(db, plan);

@@ -27,6 +27,7 @@ faultline_sources(sim
         finding_list.c
         findings.c
         heading.c
+        ignored.c
         known.c
         limits.c
         lock_table.c

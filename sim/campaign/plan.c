@@ -7,6 +7,7 @@
 #include "sim/campaign/claims.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
+#include "sim/campaign/ignored.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/selection.h"
 #include "sim/campaign/sharding.h"
@@ -170,8 +171,17 @@ static bool add_file(struct campaign_plan *plan, const char *path, bool is_named
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: found no scenario, expected at least one", path);
         return false;
     }
+    const struct script_scenario *foreign = NULL;
+    uint32_t foreign_count = 0;
     for (uint32_t i = 0; i < script_count(file); i++) {
+        const struct script_scenario *scenario = script_get(file, i);
         add_scenario(plan, file, i, options);
+        if (!is_kind_meant(scenario, options->kind) && is_meant(scenario, scenario, options) && foreign_count++ == 0) {
+            foreign = scenario;
+        }
+    }
+    if (foreign) {
+        campaign_ignore_kind(plan, foreign, foreign_count);
     }
     return true;
 }
@@ -195,10 +205,12 @@ static bool add_files(struct campaign_plan *plan, const struct campaign_files *f
                       const struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
     char **errors = campaign_alloc((files->count + 1) * sizeof errors[0]);
+    bool *is_empty = campaign_alloc((files->count + 1) * sizeof is_empty[0]);
     for (size_t i = 0; i < files->count; i++) {
         bool needs_scenario = files->is_named[i] && !options->second_fuzzer;
         bool is_added = add_file(plan, files->paths[i], needs_scenario, options, error);
         errors[i] = is_added ? NULL : campaign_text_copy(error);
+        is_empty[i] = is_added && !files->is_named[i] && script_count(plan->files[plan->file_count - 1]) == 0;
     }
     bool is_good = true;
     error[0] = '\0';
@@ -207,8 +219,12 @@ static bool add_files(struct campaign_plan *plan, const struct campaign_files *f
             (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", errors[i]);
             is_good = false;
         }
+        if (is_empty[i]) {
+            campaign_ignore_file(plan, options, files->paths[i]);
+        }
         free(errors[i]);
     }
+    free(is_empty);
     free(errors);
     return is_good;
 }
@@ -442,6 +458,10 @@ void campaign_plan_release(struct campaign_plan *plan)
     for (size_t i = 0; i < plan->point_count; i++) {
         campaign_grid_free(plan->points[i]);
     }
+    for (size_t i = 0; i < plan->ignored_count; i++) {
+        free(plan->ignored[i]);
+    }
+    free(plan->ignored);
     free(plan->files);
     free(plan->points);
     free(plan->units);

@@ -121,6 +121,8 @@ struct campaign_plan {
     bool takes_turns;  /* See turns.h. */
     bool has_deadline; /* --time ends the campaign. */
     bool is_too_short_for_snapshots; /* A longer campaign would have tested them. */
+    char **ignored; /* Sentences on what the command was given but will not run, sorted. */
+    size_t ignored_count;
 };
 
 /* Read all files. false: `error` says what is wrong; nothing is to be released. */

@@ -247,6 +247,7 @@ static int write_reports(const char *command, const char *db, struct target *tar
         target->files.trend = &target->trend;
         compared.changes = target->trend.changes;
         status = campaign_exit_status(campaign);
+        campaign_regression_warnings_print(stdout, campaign->changes);
     }
     struct campaign_conclusion conclusion = campaign_conclude(campaign);
     const struct campaign_objection *deciding = campaign_deciding_objection(&conclusion);

@@ -4,6 +4,7 @@
 import html
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -30,6 +31,8 @@ class Case:
     baseline: str = ""  # The words of an earlier campaign, which has written base.db.
     command: str = "run"
     strict: bool = True
+    objection: str = ""  # What a format may say once for the whole campaign instead.
+    layouts: tuple = ("console", "full")
 
 
 def compared(kind, status, sentence, body):
@@ -58,6 +61,10 @@ CASES = [
          f'c:load {{ rate = 50, timeout = 0.2, record = "latency" }} sleep(1) {STALL} sleep(1)', LATENCY),
     Case("missing values", 3, "expect max of a_time: only 2 of 4 runs have a value",
          f'if c:seed() > 2 then {STALL} end if c:client {{ timeout = 1 }}:get("k") then record("a_time", 1) end', BOUND),
+    Case("failed requests", 0, "requests have a latency",
+         'c:load { rate = 50, timeout = 0.2, record = "latency" } sleep(5) c:leader():pause() sleep(0.15)',
+         LATENCY.replace("0.1", "0.05")),
+    Case("unrecorded values", 0, "only 2 of 4 runs have a value", 'if c:seed() > 2 then record("a_time", 1) end', BOUND),
     Case("negative durations", 3, "4 of 4 durations are negative", 'record("a_time", -1)', BOUND),
     Case("open gaps", 3, "only 0 of 1 gaps had ended",
          "c:measure_failure(function() c[1]:crash() c[2]:crash() sleep(1) end)",
@@ -72,6 +79,15 @@ CASES = [
     point("undecided point", "expect mean of a_time: found 1 s", "max = 2", "--seeds 1"),
     point("known deviation", "of a slow disk", 'max = 0.5, parts = "of a slow disk"'),
     Case("idle checker", 3, "that checker had something to examine in 0 of 4 runs", words="--checks lease"),
+    Case("excused input", 1, "the injection point never fired in any run",
+         'at("role:candidate", function() end) sleep(1) expect(c:seed() > 1)', layouts=("full",)),
+    Case("excused parameter", 1, 'no script uses the parameter "size"', "expect(c:seed() > 1)", words="--param size=2"),
+    Case("ignored input", 0, 'the experiment "other" was ignored', "end } experiment 'other' { grid = { n = { 1 } }, run = function()"),
+    Case("missing seeds", 3, "the campaign ended before all seeds had run",
+         words="--time 1us", objection="the campaign was stopped by --time after 0 runs"),
+    compared("guessed direction", 0, "fell from 2 to 1", 'record("puts", param("now", false) and 1 or 2)'),
+    compared("undecided metric", 3, "in too few runs to rule out chance",
+             'if c:seed() < 3 then record("a_time", param("now", false) and 2 or 1) end'),
     compared("regression", 1, "regressed by more than", 'record("a_time", param("now", false) and 2 or 1)'),
     compared("uncompared metric", 3, "which the baseline has, is in only 0 of 8 runs",
              'if not param("now", false) then record("a_time", 1) end'),
@@ -112,7 +128,12 @@ def reports_of(case, folder):
     if case.command != "sweep":  # A sweep has no --tap.
         results["tap"] = call(folder, f"{command} --tap")
     texts = {name: text for name, (_, text) in results.items()}
-    texts["json"] = texts_in(json.loads((folder / "r.json").read_text()))
+    report = json.loads((folder / "r.json").read_text())
+    texts["json"] = texts_in(report)
+    kinds = [reason["kind"] for owner in (report, *report["scenarios"]) for reason in owner["reasons"]]
+    assert case.kind in kinds, f"{case.kind} is not among {kinds}"
+    if "console" not in case.layouts:  # The default layout omits what a violation explains.
+        del texts["console"]
     for name, file in ("junit", "r.xml"), ("stored", "stored.xml"):
         texts[name] = texts_in([[node.attrib, node.text] for node in ElementTree.parse(folder / file).iter()])
     texts["html"] = html.unescape((folder / "r.html").read_text())
@@ -129,12 +150,16 @@ def main():
         with tempfile.TemporaryDirectory() as folder:
             statuses, texts = reports_of(case, Path(folder))
 
-        missing = [name for name in FORMATS if name in texts and case.sentence not in texts[name]]
+        wanted = [case.sentence, case.objection or case.sentence]
+        missing = [name for name in FORMATS if name in texts and not any(one in texts[name] for one in wanted)]
         cells = ["missing" if name in missing else "yes" if name in texts else "-" for name in FORMATS]
         print(f"{case.kind:24}{' '.join(f'{cell:8}' for cell in cells)}")
         if statuses != {case.status} or missing:
             problems.append(f"FAIL: {case.kind}: statuses {statuses}, missing in {missing}\n{texts['console']}")
 
+    table = (Path(__file__).resolve().parents[2] / "sim/campaign/verdicts/reasons.def").read_text()
+    unproduced = set(re.findall(r'(?m)^REASON\(\w+, "([^"]*)"', table)) - {case.kind for case in CASES}
+    problems += [f"FAIL: no case produces {kind}" for kind in sorted(unproduced)]
     print(*problems, sep="\n")
     return 1 if problems else 0
 

@@ -8,6 +8,7 @@
 
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/modes/measured.h"
 #include "sim/campaign/statistics/rank_test.h"
 #include "sim/campaign/units.h"
 
@@ -47,6 +48,10 @@ static void add_change(struct campaign_changes *changes, const struct campaign_t
     struct campaign_change change = {
         .scenario = tally->scenario, .metric = metric, .runs_before = before, .runs_now = now, .p_value = 1};
     change.declared = campaign_declaration_of(tally, metric);
+    bool is_measured = campaign_has_measurement(tally) && campaign_is_measured_metric(metric);
+    change.has_direction = change.declared.direction != CAMPAIGN_DIRECTION_GUESSED || is_measured ||
+                           !campaign_tally_metric(tally, metric) || /* The simulated time. */
+                           campaign_count_of(tally, 1, CHECK_EVIDENCE_LOAD_METRIC, metric, NULL) > 0;
     if (before.count == 0 || now.count == 0) {
         change.result = CAMPAIGN_CHANGE_ONE_SIDED;
     }
@@ -187,11 +192,26 @@ static struct campaign_quantiles summary_of(const struct campaign_run_means *run
     return summary;
 }
 
-static bool is_beyond(const struct campaign_change *change, double before, double now, double limit_percent)
+static bool has_moved(bool is_upwards, double before, double now, double limit_percent)
 {
     const double rounding = 1e-9; /* 1.1 exceeds 1 by a little more than 10 % in floating point. */
-    double loss = campaign_metric_is_gain(change->metric, &change->declared) ? before - now : now - before;
-    return loss > (limit_percent / 100 + rounding) * fabs(before);
+    return (is_upwards ? now - before : before - now) > (limit_percent / 100 + rounding) * fabs(before);
+}
+
+static bool is_beyond(const struct campaign_change *change, double before, double now, double limit_percent)
+{
+    return has_moved(!campaign_metric_is_gain(change->metric, &change->declared), before, now, limit_percent);
+}
+
+static void doubt_direction(struct campaign_change *change, struct campaign_quantiles before,
+                            struct campaign_quantiles now, double limit_percent)
+{
+    bool is_gain = campaign_metric_is_gain(change->metric, &change->declared);
+    bool has_median_moved = has_moved(is_gain, before.median, now.median, limit_percent);
+    change->guessed.before = has_median_moved ? before.median : before.mean;
+    change->guessed.now = has_median_moved ? now.median : now.mean;
+    change->guessed.is_beyond_limit =
+        has_moved(is_gain, change->guessed.before, change->guessed.now, limit_percent);
 }
 
 static enum campaign_change_result decide(struct campaign_change *change, double limit_percent, double shares)
@@ -202,6 +222,9 @@ static enum campaign_change_result decide(struct campaign_change *change, double
     change->before = change->is_mean ? before.mean : before.median;
     change->now = change->is_mean ? now.mean : now.median;
     bool is_worse = is_beyond(change, change->before, change->now, limit_percent);
+    if (!is_worse && !change->has_direction) {
+        doubt_direction(change, before, now, limit_percent);
+    }
     if (campaign_rank_test_size_floor(change->runs_before.count, change->runs_now.count) * shares >
         false_alarm_rate) {
         return is_worse ? CAMPAIGN_CHANGE_UNDECIDED : CAMPAIGN_CHANGE_FEW_RUNS;

@@ -30,6 +30,11 @@ struct campaign_change {
         expected_runs; /* If the metric has vanished from the runs that should have it, their number; else 0. */
     uint64_t failed_request_count; /* Of a load whose latencies have thinned out beyond the limit; else 0. */
     uint64_t latency_count;        /* Of that load. */
+    bool has_direction;            /* `record` has declared one, or the metric is one of Faultline's own. */
+    struct {
+        bool is_beyond_limit; /* It has moved that far in the direction that its name suggests to be good, */
+        double before, now;   /* by these medians or means. */
+    } guessed;
 };
 
 struct campaign_changes {

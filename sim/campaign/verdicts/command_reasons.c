@@ -3,12 +3,31 @@
 #include "sim/campaign/verdicts/command_reasons.h"
 
 #include "sim/campaign/statistics/regression.h"
+#include "sim/campaign/units.h"
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/campaign/verdicts/shortfalls.h"
 
+/* A wrong guess would let a regression of any size pass. */
+static void add_guessed_direction(struct campaign_reasons *list, const struct campaign_change *change)
+{
+    char before[CAMPAIGN_VALUE_TEXT_MAX];
+    char now[CAMPAIGN_VALUE_TEXT_MAX];
+    char sentence[SCRIPT_TEXT_MAX];
+    bool is_gain = campaign_metric_is_gain(change->metric, &change->declared);
+    (void)snprintf(sentence, sizeof sentence,
+                   "--max-regression: %.100s of \"%.150s\" %s from %s to %s, which passes only because its "
+                   "name suggests "
+                   "that %s is better; declare the direction with record(name, value, { better = … })",
+                   change->metric, change->scenario->name, is_gain ? "rose" : "fell",
+                   campaign_value_text(change->metric, &change->declared, change->guessed.before, before),
+                   campaign_value_text(change->metric, &change->declared, change->guessed.now, now),
+                   is_gain ? "higher" : "lower");
+    campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_GUESSED_DIRECTION, sentence));
+}
+
 struct campaign_reasons *campaign_regression_reasons(const struct campaign_changes *changes)
 {
-    struct campaign_reasons *list = campaign_reasons_new();
+    struct campaign_reasons *list = campaign_reasons_new(false); /* A shard compares its own runs. */
     if (!changes) {
         return list;
     }
@@ -22,6 +41,11 @@ struct campaign_reasons *campaign_regression_reasons(const struct campaign_chang
     if (campaign_regression_shortfall(changes, &shortfall)) {
         campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
     }
+    for (size_t slot = 0; slot < changes->count; slot++) {
+        if (changes->items[slot].guessed.is_beyond_limit) {
+            add_guessed_direction(list, &changes->items[slot]);
+        }
+    }
     return list;
 }
 
@@ -30,10 +54,7 @@ static void add_idle_checkers(struct campaign_reasons *list, const struct campai
     struct campaign_shortfall shortfall;
     size_t slot = 0;
     while (campaign_next_checker_shortfall(campaign->tallies, campaign->tally_count, &slot, &shortfall)) {
-        struct campaign_reason reason = campaign_shortfall_reason(&shortfall);
-        if (!campaign->tallies[0].is_shard || !reason.needs_all_seeds) { /* `faultline merge` decides. */
-            campaign_reasons_add(list, reason);
-        }
+        campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
     }
 }
 
@@ -60,6 +81,11 @@ static void add_excused_input(struct campaign_reasons *list, const struct campai
 struct campaign_reasons *campaign_command_reasons(const struct campaign *campaign)
 {
     struct campaign_reasons *list = campaign_regression_reasons(campaign->changes);
+    list->has_part_of_seeds = campaign->tally_count > 0 && campaign->tallies[0].is_shard;
+    for (size_t slot = 0; slot < campaign->plan.ignored_count; slot++) {
+        campaign_reasons_add(list,
+                             campaign_reason_of(CAMPAIGN_REASON_IGNORED_INPUT, campaign->plan.ignored[slot]));
+    }
     add_excused_input(list, campaign);
     add_idle_checkers(list, campaign);
     return list;

@@ -81,3 +81,8 @@ void campaign_warnings_print(FILE *out, const struct campaign *campaign, bool is
         fprintf(out, "%s\n", lines.items[slot]);
     }
 }
+
+void campaign_regression_warnings_print(FILE *out, const struct campaign_changes *changes)
+{
+    campaign_warnings_print(out, &(struct campaign){.changes = changes}, true);
+}

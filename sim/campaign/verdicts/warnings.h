@@ -9,5 +9,7 @@
 /* Fills `out`. A terse list omits what a scenario's row has said, and what a violation explains. */
 void campaign_warning_lines(const struct campaign *campaign, bool is_terse, struct campaign_count_lines *out);
 void campaign_warnings_print(FILE *out, const struct campaign *campaign, bool is_terse);
+/* Only those of --max-regression, for a command that has printed the others before it compared. Accepts NULL. */
+void campaign_regression_warnings_print(FILE *out, const struct campaign_changes *changes);
 
 #endif

@@ -1,0 +1,79 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# warnings.sh PROGRAM: a command warns of the inputs that it ignores, and of the directions that it has guessed.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$here/../helpers.sh"
+unset CI FAULTLINE_OUTPUT
+export XDG_CACHE_HOME="$work/cache"
+cp -r "$here/skipped" .
+experiment='^warning: skipped/experiment.lua: the experiment "failover by size" was ignored; use faultline sweep$'
+undeclared='^warning: skipped/undeclared.lua was ignored'
+
+test_case "a folder's experiment, and its file without a scenario"
+for volume in '' -q -v --brief; do
+    gives 0 "$experiment" run skipped $volume
+    has "$undeclared"
+done
+
+test_case "a named experiment"
+gives 0 "$experiment" run skipped/write.lua skipped/experiment.lua
+lacks "$undeclared"
+
+test_case "a scenario of a sweep"
+sed -i 's/max = 3\*s/max = 30*s/' skipped/experiment.lua
+gives 0 '^warning: skipped/write.lua: the scenario "a write" was ignored; use faultline run$' sweep skipped --tables -o tables
+
+test_case "a filter leaves an experiment out on purpose"
+gives 0 '' run skipped --filter write
+lacks experiment.lua
+
+test_case "merged shards have each warning once, as the whole campaign has"
+gives 0 '' run skipped --json whole.json
+for shard in 1 2; do gives 0 '' run skipped --shard $shard/2 --db $shard.db; done
+gives 0 "$undeclared" merge 1.db 2.db -o all.db --json merged.json
+is "the warnings" 2 "$(grep -c ignored out)"
+cmp whole.json merged.json || fail "the reports differ"
+
+test_case "a violation does not hide them"
+echo 'scenario "wrong" { seeds = 1, run = function() expect(now() < 0) end }' >skipped/wrong.lua
+gives 1 "$undeclared" run skipped
+
+test_case "modules, the files of options and an editor's definitions are used"
+mkdir -p project/lib
+echo 'return {}' | tee project/early.lua project/lib/late.lua project/cluster.lua >project/faultline.d.lua
+echo 'local _ = require "early"
+scenario "a" { seeds = 1, run = function(c) local _ = require "lib.late" c:await_healthy() end }' >project/a.lua
+gives 0 held run ./project/ --cluster project/cluster.lua
+lacks ignored
+
+test_case "a collapse of throughput passes with a warning, if its direction was guessed"
+cp "$here/bounds/throughput.lua" .
+gate='--against base.db --max-regression 20'
+gives 0 '' run throughput.lua --db base.db
+# shellcheck disable=SC2086 # The gate is several words.
+{
+    gives 0 '^warning: --max-regression: puts of "throughput" fell from 2[0-9.]* to [0-9.]*, .* lower is better' \
+        run throughput.lua --param sync=10ms --db slow.db $gate
+    gives 0 '^warning: --max-regression: puts .* fell' report slow.db -o slow.json $gate
+
+    test_case "a move within the limit gets none"
+    gives 0 '' run throughput.lua --seeds 9..16 $gate
+    lacks '^warning'
+
+    test_case "a declared direction decides, and gets none"
+    sed -i 's/load.ok)/load.ok, { better = param("better", "higher") })/' throughput.lua
+    gives 1 regressed run throughput.lua --param sync=10ms $gate
+    gives 0 '' run throughput.lua --param sync=10ms --param better=lower $gate
+    lacks '^warning'
+
+    test_case "a rise is doubted too, but not a load's latency or the simulated time"
+    echo 'scenario "case" { seeds = 8, disk = { sync = param("sync", 10*ms) }, run = function(c)
+      c:await_healthy() c:load { rate = 20, mix = { put = 1 }, record = "wait" } sleep(param("sync", 10*ms) * 200)
+      record("served", 1 / param("sync", 10*ms)) end }' >case.lua
+    gives 0 '' run case.lua --db base.db
+    gives 0 '^warning: --max-regression: served of "case" rose from 100 to 500' run case.lua --param sync=2ms $gate
+    is "the warnings" 1 "$(grep -c '^warning' out)"
+}
+finish
