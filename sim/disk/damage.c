@@ -22,15 +22,6 @@ void sim_disk_note_status(struct sim_disk *disk, enum disk_status status)
     }
 }
 
-void sim_disk_note_write_status(struct sim_disk *disk, enum disk_status status)
-{
-    if (status == DISK_IO_ERROR || status == DISK_FULL) {
-        struct sim_disk *device = sim_disk_device(disk);
-        device->damage.failed_write_count++;
-        device->damage.failed_write_ns = device->host->now(device->host->context);
-    }
-}
-
 static const char *name_of(const struct sim_disk *disk, const struct disk_inode *inode)
 {
     for (uint32_t slot = 0; slot < disk->name_count; slot++) {

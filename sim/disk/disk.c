@@ -140,12 +140,21 @@ static struct disk_operation *ask(struct sim_disk *disk, bool is_log, uint64_t t
     return operation;
 }
 
+static void note_write_status(struct sim_disk *disk, enum disk_status status)
+{
+    if (status == DISK_IO_ERROR || status == DISK_FULL) {
+        struct sim_disk *device = sim_disk_device(disk);
+        device->damage.failed_write_count++;
+        device->damage.failed_write_ns = device->host->now(device->host->context);
+    }
+}
+
 static void ask_write(struct sim_disk *disk, const char *verb, bool is_log, uint64_t token,
                       enum disk_status status)
 {
     uint64_t latency = sim_dist_draw(&disk->behaviour.write, disk->random);
     struct disk_operation *operation = ask(disk, is_log, token, latency, status);
-    sim_disk_note_write_status(disk, status);
+    note_write_status(disk, status);
     operation->verb = verb;
     operation->name = disk->change_name;
     operation->new_name = disk->change_new_name;

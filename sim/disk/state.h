@@ -227,8 +227,6 @@ void sim_disk_bytes_zero(struct disk_inode *inode, uint64_t from, uint64_t end);
 /* --- damage.c --- */
 
 void sim_disk_note_status(struct sim_disk *disk, enum disk_status status);
-/* Call it as well for an operation that changes a file or a name. */
-void sim_disk_note_write_status(struct sim_disk *disk, enum disk_status status);
 void sim_disk_note_corruption(struct sim_disk *disk, struct disk_inode *inode, uint64_t offset, uint64_t size);
 void sim_disk_note_read(struct sim_disk *disk, const struct disk_inode *inode, uint64_t offset, uint64_t size);
 /* Call before the unsynced changes are lost. */

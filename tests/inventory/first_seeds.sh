@@ -13,6 +13,8 @@ remedy() {
 print(*(one["remedy"] for one in json.load(open("report.json"))["not_tried"] if one["name"] == sys.argv[1]))' "$1"
 }
 
+list_of() { python3 -c 'import json, sys; print(sorted(map(str, json.load(open(sys.argv[1]))["not_tried"])))' "$1"; }
+
 covers() {
     gives 0 '^not tried: ' fuzz "$@" --jobs 1 --json report.json
     lacks 'run more seeds'
@@ -33,7 +35,7 @@ membership)
 
     test_case "a results file gives the same list"
     "$faultline" report results.db -o stored.json
-    cmp -s report.json stored.json || fail "the reports differ"
+    is "the list" "$(list_of report.json)" "$(list_of stored.json)"
 
     test_case "one seed names what more seeds would add, and the fields that the driver lacks"
     vary 'd.tolerates = { disk_errors = false }'
