@@ -452,7 +452,7 @@ static json_t *evidence(const struct campaign_tally *tally)
     return all;
 }
 
-static void add_shortfall(json_t *object, const struct campaign_reason *reason)
+static void add_shortfall(json_t *object, const struct campaign_verdict_reason *reason)
 {
     if (!json_object_get(object, "shortfalls")) {
         json_object_set_new(object, "shortfalls", json_array());
@@ -466,7 +466,7 @@ static void add_shortfall(json_t *object, const struct campaign_reason *reason)
 static void add_reasons(json_t *object, const struct campaign_reasons *list)
 {
     json_t *all = json_array();
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
         if (reason->check) {
             add_shortfall(object, reason);
         }

@@ -85,7 +85,7 @@ enum campaign_verdict report_regressions_verdict(const struct campaign_changes *
 static void print_failing_reasons(const struct campaign_changes *changes, FILE *out)
 {
     struct campaign_reasons *list = campaign_regression_reasons(changes);
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
         if (campaign_reason_fails(reason)) {
             char *sentence = report_text_clean(reason->sentence);
             fprintf(out, "%s: %s\n", campaign_reason_label(reason), sentence);

@@ -104,7 +104,7 @@ static struct report_trend_point median_of(const struct campaign_metric *metric)
 /* The scenario's gravest reason, after the name of its run if it has one. */
 static char *describe_gravest(const struct campaign_tally *tally)
 {
-    const struct campaign_reason *reason = NULL;
+    const struct campaign_verdict_reason *reason = NULL;
     if (!campaign_reasons_next(tally->reasons, &reason) || !campaign_reason_fails(reason)) {
         return campaign_text_copy("");
     }

@@ -110,7 +110,7 @@ static void put_row(const struct campaign_tally *tally, FILE *out)
 }
 
 /* The table has room for one reason of each failed scenario. Warnings and missing seeds have their own lines. */
-static bool is_remark(const struct campaign_tally *tally, const struct campaign_reason *reason)
+static bool is_remark(const struct campaign_tally *tally, const struct campaign_verdict_reason *reason)
 {
     bool is_in_table = is_bad(tally) && reason == tally->reasons->items;
     return !is_in_table && !reason->is_restated && !campaign_reason_is_warning(reason) &&
@@ -120,7 +120,8 @@ static bool is_remark(const struct campaign_tally *tally, const struct campaign_
 /* `*count` counts the remarks, also those beyond the limit. */
 static void put_remarks_of(const struct campaign_tally *tally, size_t *count, FILE *out)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL;
+         campaign_reasons_next(tally->reasons, &reason);) {
         if (is_remark(tally, reason) && (*count)++ < REMARKS_MAX) {
             char *text = report_reason_text(reason);
             fputs(*count == 1 ? "\n- " : "- ", out);

@@ -70,7 +70,7 @@ static void write_failure(struct report_xml *writer, const struct campaign *camp
 
 /* A reason that belongs to no single run. */
 static void write_reason(struct report_xml *writer, const struct campaign *campaign,
-                         const struct campaign_tally *tally, const struct campaign_reason *reason)
+                         const struct campaign_tally *tally, const struct campaign_verdict_reason *reason)
 {
     bool is_unmet = reason->verdict == CAMPAIGN_VERDICT_VIOLATED;
     report_xml_open(writer, is_unmet ? "failure" : "error");
@@ -86,7 +86,7 @@ static void write_reason(struct report_xml *writer, const struct campaign *campa
     report_xml_close(writer);
 }
 
-static void write_reason_as_text(struct report_xml *writer, const struct campaign_reason *reason)
+static void write_reason_as_text(struct report_xml *writer, const struct campaign_verdict_reason *reason)
 {
     report_xml_text(writer, "\n");
     report_xml_text(writer, campaign_reason_label(reason));
@@ -116,7 +116,7 @@ static void write_figures(struct report_xml *writer, const struct campaign *camp
         (void)snprintf(text, sizeof text, ": median %.6g, p99 %.6g, max %.6g", all.median, all.p99, all.max);
         report_xml_text(writer, text);
     }
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
         if (!reason->failure && reason->verdict != CAMPAIGN_VERDICT_VIOLATED) {
             write_reason_as_text(writer, reason);
         }
@@ -174,7 +174,7 @@ static void write_errors_as_text(struct report_xml *writer, const struct campaig
 static void write_command_warnings(struct report_xml *writer, const struct campaign *campaign)
 {
     struct campaign_reasons *list = campaign_command_reasons(campaign);
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
         if (campaign_reason_is_warning(reason) && !reason->is_restated) {
             write_reason_as_text(writer, reason);
         }
@@ -202,7 +202,7 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
             write_failure(writer, campaign, tally, &tally->failures[i]);
         }
     }
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
         bool is_element = is_failed(tally) ? reason->verdict == CAMPAIGN_VERDICT_VIOLATED : campaign_reason_fails(reason);
         bool is_gap = reason->kind == CAMPAIGN_REASON_MISSING_SEEDS && is_cut_short(tally);
         if ((is_element && !reason->failure) || is_gap) {

@@ -5,7 +5,8 @@
 
 const struct campaign_failure *report_main_failure(const struct campaign_tally *tally)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL;
+         campaign_reasons_next(tally->reasons, &reason);) {
         if (reason->failure) {
             return reason->failure;
         }
@@ -13,7 +14,7 @@ const struct campaign_failure *report_main_failure(const struct campaign_tally *
     return NULL;
 }
 
-char *report_reason_text(const struct campaign_reason *reason)
+char *report_reason_text(const struct campaign_verdict_reason *reason)
 {
     if (reason->failure) {
         return report_text_failure(reason->failure);

@@ -48,7 +48,7 @@ static void print_string(FILE *out, const char *key, const char *text)
 static void print_failing_reasons(FILE *out, const struct campaign_tally *tally, const struct campaign_failure *shown)
 {
     size_t count = shown != NULL;
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
         if (!campaign_reason_fails(reason) || (shown && reason->failure == shown)) {
             continue;
         }
@@ -84,7 +84,7 @@ static void print_failure(FILE *out, const struct campaign *campaign, const stru
         print_string(out, "replay", unmet_replay);
     }
     free(unmet_replay);
-    const struct campaign_reason *missing = campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_MISSING_SEEDS);
+    const struct campaign_verdict_reason *missing = campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_MISSING_SEEDS);
     if (missing) {
         print_string(out, "incomplete", missing->sentence);
     }
@@ -94,7 +94,7 @@ static void print_failure(FILE *out, const struct campaign *campaign, const stru
 /* A reason that fails no test is a comment. */
 static void print_remarks(FILE *out, const struct campaign_reasons *list)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
         if (!campaign_reason_fails(reason) && !reason->is_restated && reason->kind != CAMPAIGN_REASON_MISSING_SEEDS) {
             char *what = report_reason_text(reason);
             for (char *end = strchr(what, '\n'); end; end = strchr(end, '\n')) {

@@ -75,7 +75,7 @@ static void write_points(const struct campaign *campaign, const struct report_ex
     for (size_t i = 0; i < experiment->count; i++) {
         const struct campaign_tally *tally = &experiment->tallies[i];
         enum campaign_verdict verdict = campaign_verdict_of(tally);
-        const struct campaign_reason *qualifying = campaign_qualifying_reason(tally);
+        const struct campaign_verdict_reason *qualifying = campaign_qualifying_reason(tally);
         const char *reservation = qualifying ? campaign_reason_row(qualifying->kind)->qualifier : NULL;
         fprintf(out, "<tr><td class=\"promise\"><a href=\"#s%td\">", tally - campaign->tallies + 1);
         report_text_escape(out, tally->scenario->name);

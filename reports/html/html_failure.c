@@ -163,7 +163,8 @@ static void write_seeds(const struct campaign_tally *tally, FILE *out)
 static void write_failing_reasons(const struct campaign_tally *tally, const struct campaign_failure *shown,
                                   FILE *out)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL;
+         campaign_reasons_next(tally->reasons, &reason);) {
         if (!campaign_reason_fails(reason) || (shown && reason->failure == shown)) {
             continue;
         }

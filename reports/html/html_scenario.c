@@ -40,7 +40,8 @@ static void write_tagged(const char *colour, const char *label, const char *sent
 /* Failed runs follow in full. */
 static void write_reasons(const struct campaign_tally *tally, FILE *out)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL;
+         campaign_reasons_next(tally->reasons, &reason);) {
         if (!reason->failure) {
             write_tagged(campaign_reason_fails(reason) ? "bad" : "open", campaign_reason_label(reason),
                          reason->sentence, out);

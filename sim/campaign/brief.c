@@ -385,7 +385,7 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
         } else {
             print_abridged(printer->out, start, start, tally->scenario->name);
         }
-        const struct campaign_reason *open =
+        const struct campaign_verdict_reason *open =
             campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_OPEN_DEMAND);
         if (!open) {
             open = campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNDECIDED_POINT);

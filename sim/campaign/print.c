@@ -253,7 +253,7 @@ static void suggest_figure_metrics(FILE *out, const struct campaign_tally *tally
 }
 
 /* Failed runs follow in full, and warnings at the end of the campaign. */
-static bool stands_beside_verdict(const struct campaign_reason *reason)
+static bool stands_beside_verdict(const struct campaign_verdict_reason *reason)
 {
     enum campaign_reason_form form = campaign_reason_row(reason->kind)->form;
     return form == CAMPAIGN_FORM_PLAIN || (form == CAMPAIGN_FORM_WARNING && campaign_reason_fails(reason));
@@ -261,7 +261,7 @@ static bool stands_beside_verdict(const struct campaign_reason *reason)
 
 static void print_reasons(FILE *out, const struct campaign_tally *tally)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
         if (stands_beside_verdict(reason)) {
             fprintf(out, "              %s\n", reason->sentence);
         }
@@ -271,7 +271,7 @@ static void print_reasons(FILE *out, const struct campaign_tally *tally)
 /* Only "not judged" gets a remedy here: a violation has its replay line, and a mistake its place. */
 static void print_remedy(const struct campaign_printer *printer, const struct campaign_tally *tally)
 {
-    const struct campaign_reason *reason = NULL;
+    const struct campaign_verdict_reason *reason = NULL;
     while (campaign_verdict_of(tally) == CAMPAIGN_VERDICT_NOT_JUDGED && campaign_reasons_next(tally->reasons, &reason)) {
         const struct campaign_reason_row *row = campaign_reason_row(reason->kind);
         if (!stands_beside_verdict(reason) || !campaign_reason_fails(reason) || row->is_usage_error) {
@@ -289,7 +289,7 @@ static void print_remedy(const struct campaign_printer *printer, const struct ca
 
 static void print_requirements(const struct campaign_printer *printer, const struct campaign_tally *tally)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
         if (campaign_reason_row(reason->kind)->form != CAMPAIGN_FORM_DEMAND || (printer->is_short && reason->is_restated)) {
             continue;
         }
@@ -438,7 +438,7 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         fprintf(out, "%s\n", printer->is_short ? campaign_short_path(tally->scenario->file) : tally->scenario->file);
         printer->file = tally->scenario->file;
     }
-    const struct campaign_reason *qualifying = campaign_qualifying_reason(tally);
+    const struct campaign_verdict_reason *qualifying = campaign_qualifying_reason(tally);
     if (qualifying && qualifying->kind == CAMPAIGN_REASON_KNOWN_DEVIATION && !printer->is_short) {
         qualifying = NULL; /* Scripts read the verdicts of the full layout, and this one was decided. */
     }
@@ -591,7 +591,7 @@ static void print_reservations(FILE *out, const struct campaign *campaign)
     size_t open = 0;
     size_t known = 0;
     for (size_t i = 0; i < campaign->tally_count; i++) {
-        const struct campaign_reason *qualifying = campaign_qualifying_reason(&campaign->tallies[i]);
+        const struct campaign_verdict_reason *qualifying = campaign_qualifying_reason(&campaign->tallies[i]);
         if (qualifying && !campaign->tallies[i].is_shard) {
             open += qualifying->kind == CAMPAIGN_REASON_UNDECIDED_POINT;
             known += qualifying->kind == CAMPAIGN_REASON_KNOWN_DEVIATION;

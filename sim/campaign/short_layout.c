@@ -143,7 +143,8 @@ static bool misses_only_objectives(const struct campaign_tally *tally)
 
     /* A missed objective is an unmet demand. A shortfall adds nothing to that. */
     size_t failing = 0;
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL;
+         campaign_reasons_next(tally->reasons, &reason);) {
         failing += campaign_reason_fails(reason) && !reason->check;
     }
     return tally->held + tally->inapplicable == tally->runs && missed > 0 && missed == failing;

@@ -234,7 +234,7 @@ static void add_announced(struct untried_list *list, const struct campaign_tally
 
     one = NULL;
     while (campaign_evidence_next(tally, CHECK_EVIDENCE_SKIPPED_SUBJECT, &one)) {
-        const struct campaign_untried item = {.group = CAMPAIGN_OF_SCRIPT, .enabler = CAMPAIGN_BY_REASON};
+        const struct campaign_untried item = {.group = CAMPAIGN_OF_SCENARIO, .enabler = CAMPAIGN_BY_REASON};
         add_untried(list, item, one->detail, one->subject);
     }
 }

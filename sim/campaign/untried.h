@@ -23,7 +23,7 @@ enum campaign_untried_group {
     CAMPAIGN_OF_INVENTORY,
     CAMPAIGN_OF_AUDIT,
     CAMPAIGN_OF_RECOVERIES,
-    CAMPAIGN_OF_SCRIPT
+    CAMPAIGN_OF_SCENARIO
 };
 
 struct campaign_untried {

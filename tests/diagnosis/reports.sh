@@ -45,4 +45,6 @@ gives 1 "^plain.lua on the built-in core with the quorums \"$quorums\"" run plai
 gives 1 "^on the built-in core with the quorums \"$quorums\"" replay plain.lua --seed 1 --quorums "$quorums" --html page.html
 has 'with the quorums .*elect=3' page.html
 gives 0 "^the built-in core with the quorums \"$quorums\"" run --brief --seeds 1 --jobs 1 --quorums "$quorums"
+has '^A follower crashes: 1 of 1 run lost the quorum, as when a majority fails'
+lacks 'another kind of failure'
 finish

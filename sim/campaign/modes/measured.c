@@ -60,6 +60,12 @@ bool campaign_is_durability_untested(const struct campaign_tally *tally)
 
 void campaign_print_doubtful_runs(FILE *out, const struct campaign_tally *tally)
 {
+    uint64_t other_count = campaign_measured_of(tally, "faults_of_other_mode").positive_count;
+    const char *other_text = "had another kind of failure than this one";
+    if (campaign_measured_of(tally, "faults_took_quorum").positive_count >= other_count) {
+        other_text = "lost the quorum, as when a majority fails";
+    }
+
     const struct {
         uint64_t count;
         const char *text;
@@ -68,8 +74,7 @@ void campaign_print_doubtful_runs(FILE *out, const struct campaign_tally *tally)
                  {campaign_is_untested(tally) ? tally->held : 0, "left the subject not tested"},
                  {tally->unjudged + tally->wrong + tally->parted, "could not be judged"},
                  {campaign_measured_of(tally, "faults_missing").positive_count, "had no fault"},
-                 {campaign_measured_of(tally, "faults_of_other_mode").positive_count,
-                  "had another kind of failure than this one"},
+                 {other_count, other_text},
                  {campaign_measured_of(tally, "faults_lasting").positive_count,
                   "ended with the fault still in effect"}};
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
@@ -130,6 +135,7 @@ bool campaign_is_measured_metric(const char *name)
                                         "faults_lasting",
                                         "faults_missing",
                                         "faults_of_other_mode",
+                                        "faults_took_quorum",
                                         "holders_gave_up_share",
                                         "is_further_fault",
                                         "lease_overrun_time",

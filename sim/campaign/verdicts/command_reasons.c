@@ -71,7 +71,7 @@ static void add_excused_input(struct campaign_reasons *list, const struct campai
         kind = CAMPAIGN_REASON_EXCUSED_PARAMETER;
     }
     char text[SCRIPT_TEXT_MAX];
-    struct campaign_reason reason = campaign_reason_of(kind, campaign_input_text(input, text));
+    struct campaign_verdict_reason reason = campaign_reason_of(kind, campaign_input_text(input, text));
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
         reason.is_restated |= campaign->tallies[slot].unused != NULL;
     }

@@ -36,7 +36,8 @@ static void add_scenario(struct campaign_conclusion *conclusion, const struct ca
     conclusion->failed_count += campaign_verdict_fails(verdict);
     worsen(&conclusion->of_scenarios, verdict);
 
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL;
+         campaign_reasons_next(tally->reasons, &reason);) {
         if (campaign_reason_row(reason->kind)->is_usage_error) {
             assert(campaign_verdict_fails(verdict));
             worsen(&conclusion->of_scenarios, CAMPAIGN_VERDICT_WRONG);
@@ -79,7 +80,7 @@ static struct campaign_objection objection_from(const struct campaign_reasons *l
                                                 enum campaign_reason_kind last,
                                                 char sentence[SCRIPT_TEXT_MAX])
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
         if (reason->kind >= first && reason->kind <= last && campaign_reason_fails(reason)) {
             (void)snprintf(sentence, SCRIPT_TEXT_MAX, "%s", reason->sentence);
             return (struct campaign_objection){.verdict = reason->verdict,

@@ -19,17 +19,17 @@ const struct campaign_reason_row *campaign_reason_row(enum campaign_reason_kind 
     return &rows[kind];
 }
 
-struct campaign_reason campaign_reason_of(enum campaign_reason_kind kind, const char *sentence)
+struct campaign_verdict_reason campaign_reason_of(enum campaign_reason_kind kind, const char *sentence)
 {
     const struct campaign_reason_row *row = campaign_reason_row(kind);
-    return (struct campaign_reason){.kind = kind,
-                                    .verdict = row->verdict,
-                                    .needs_all_seeds = row->needs_all_seeds,
-                                    .remedy = &row->remedy,
-                                    .sentence = sentence};
+    return (struct campaign_verdict_reason){.kind = kind,
+                                            .verdict = row->verdict,
+                                            .needs_all_seeds = row->needs_all_seeds,
+                                            .remedy = &row->remedy,
+                                            .sentence = sentence};
 }
 
-const char *campaign_reason_label(const struct campaign_reason *reason)
+const char *campaign_reason_label(const struct campaign_verdict_reason *reason)
 {
     if (reason->verdict == CAMPAIGN_VERDICT_HELD) {
         return rows[reason->kind].label;
@@ -37,12 +37,12 @@ const char *campaign_reason_label(const struct campaign_reason *reason)
     return campaign_verdict_word(reason->verdict);
 }
 
-bool campaign_reason_fails(const struct campaign_reason *reason)
+bool campaign_reason_fails(const struct campaign_verdict_reason *reason)
 {
     return campaign_verdict_fails(reason->verdict);
 }
 
-bool campaign_reason_is_warning(const struct campaign_reason *reason)
+bool campaign_reason_is_warning(const struct campaign_verdict_reason *reason)
 {
     return rows[reason->kind].form == CAMPAIGN_FORM_WARNING && !campaign_reason_fails(reason);
 }
@@ -65,7 +65,7 @@ struct campaign_reasons *campaign_reasons_new(bool has_part_of_seeds)
     return list;
 }
 
-void campaign_reasons_add(struct campaign_reasons *list, struct campaign_reason reason)
+void campaign_reasons_add(struct campaign_reasons *list, struct campaign_verdict_reason reason)
 {
     assert(reason.remedy->advice);
     assert(campaign_reason_label(&reason));
@@ -87,7 +87,7 @@ void campaign_reasons_add(struct campaign_reasons *list, struct campaign_reason 
     list->items[slot] = reason;
 }
 
-bool campaign_reasons_next(const struct campaign_reasons *list, const struct campaign_reason **at)
+bool campaign_reasons_next(const struct campaign_reasons *list, const struct campaign_verdict_reason **at)
 {
     size_t slot = 0;
     if (*at) {
@@ -101,10 +101,10 @@ bool campaign_reasons_next(const struct campaign_reasons *list, const struct cam
     return true;
 }
 
-const struct campaign_reason *campaign_reasons_find(const struct campaign_reasons *list,
-                                                    enum campaign_reason_kind kind)
+const struct campaign_verdict_reason *campaign_reasons_find(const struct campaign_reasons *list,
+                                                            enum campaign_reason_kind kind)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
         if (reason->kind == kind) {
             return reason;
         }
@@ -136,7 +136,7 @@ void campaign_reasons_free(struct campaign_reasons *list)
 
 /* --- what a scenario's list says --- */
 
-const struct campaign_reason *campaign_qualifying_reason(const struct campaign_tally *tally)
+const struct campaign_verdict_reason *campaign_qualifying_reason(const struct campaign_tally *tally)
 {
     static const enum campaign_reason_kind by_weight[] = {CAMPAIGN_REASON_UNTESTED_SUBJECT,
                                                           CAMPAIGN_REASON_UNDECIDED_POINT,
@@ -147,7 +147,7 @@ const struct campaign_reason *campaign_qualifying_reason(const struct campaign_t
 
     /* A bound qualifies only the verdict of a point, whose row is read as agreement with it. */
     size_t count = tally->scenario->is_experiment ? sizeof by_weight / sizeof by_weight[0] : 1;
-    const struct campaign_reason *reason = NULL;
+    const struct campaign_verdict_reason *reason = NULL;
     for (size_t slot = 0; slot < count && !reason; slot++) {
         reason = campaign_reasons_find(tally->reasons, by_weight[slot]);
     }
@@ -161,7 +161,8 @@ bool campaign_is_untested(const struct campaign_tally *tally)
 
 bool campaign_next_met_demand(const struct campaign_tally *tally, size_t *slot, struct campaign_demand *out)
 {
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL;
+         campaign_reasons_next(tally->reasons, &reason);) {
         if (reason->check && campaign_reason_fails(reason)) {
             return false;
         }

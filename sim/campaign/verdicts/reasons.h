@@ -39,7 +39,7 @@ struct campaign_reason_row {
     struct campaign_remedy remedy;
 };
 
-struct campaign_reason {
+struct campaign_verdict_reason {
     enum campaign_reason_kind kind;
     enum campaign_verdict verdict; /* Held: only a warning or a remark. */
     bool needs_all_seeds;
@@ -55,32 +55,32 @@ struct campaign_reason {
 
 /* The gravest first, and otherwise in the order of their addition. A list owns the texts of its reasons. */
 struct campaign_reasons {
-    struct campaign_reason *items;
+    struct campaign_verdict_reason *items;
     size_t count;
     bool has_part_of_seeds; /* As a shard has. */
 };
 
 const struct campaign_reason_row *campaign_reason_row(enum campaign_reason_kind kind);
 /* A reason with the values of its row. It borrows the sentence. */
-struct campaign_reason campaign_reason_of(enum campaign_reason_kind kind, const char *sentence);
+struct campaign_verdict_reason campaign_reason_of(enum campaign_reason_kind kind, const char *sentence);
 /* The word before its sentence, such as "not judged" or "warning". */
-const char *campaign_reason_label(const struct campaign_reason *reason);
+const char *campaign_reason_label(const struct campaign_verdict_reason *reason);
 /* Whether it makes the exit status nonzero. */
-bool campaign_reason_fails(const struct campaign_reason *reason);
+bool campaign_reason_fails(const struct campaign_verdict_reason *reason);
 /* Whether it belongs among the warnings at the end of a campaign. */
-bool campaign_reason_is_warning(const struct campaign_reason *reason);
+bool campaign_reason_is_warning(const struct campaign_verdict_reason *reason);
 
 /* --- lists; NULL is an empty one --- */
 
 struct campaign_reasons *campaign_reasons_new(bool has_part_of_seeds);
 /* Copies the texts. A list for a part of the seeds leaves a reason that needs all of them to `faultline merge`. A demand
  * allows for missing seeds by itself: it stays open unless the part has the scenario's own number of them. */
-void campaign_reasons_add(struct campaign_reasons *list, struct campaign_reason reason);
+void campaign_reasons_add(struct campaign_reasons *list, struct campaign_verdict_reason reason);
 /* Moves `*at`, which starts as NULL, to the next reason. Returns false at the end. */
-bool campaign_reasons_next(const struct campaign_reasons *list, const struct campaign_reason **at);
+bool campaign_reasons_next(const struct campaign_reasons *list, const struct campaign_verdict_reason **at);
 /* Returns the first one of that kind, or NULL. */
-const struct campaign_reason *campaign_reasons_find(const struct campaign_reasons *list,
-                                                    enum campaign_reason_kind kind);
+const struct campaign_verdict_reason *campaign_reasons_find(const struct campaign_reasons *list,
+                                                            enum campaign_reason_kind kind);
 /* The gravest effect of any reason; "held" if none has one. */
 enum campaign_verdict campaign_reasons_verdict(const struct campaign_reasons *list);
 void campaign_reasons_free(struct campaign_reasons *list);
@@ -88,7 +88,7 @@ void campaign_reasons_free(struct campaign_reasons *list);
 /* --- what a scenario's list says --- */
 
 /* The reason whose qualifier replaces the word "held", or NULL. */
-const struct campaign_reason *campaign_qualifying_reason(const struct campaign_tally *tally);
+const struct campaign_verdict_reason *campaign_qualifying_reason(const struct campaign_tally *tally);
 /* Whether the scenario has held without testing its subject. That fails no campaign, and no report counts it as held. */
 bool campaign_is_untested(const struct campaign_tally *tally);
 /* Iterates over the demands that are met, from `*slot` = 0. There are none if a shortfall decides, since a bound that has

@@ -18,7 +18,7 @@
 static void add_failed_runs(struct campaign_reasons *list, const struct campaign_tally *tally,
                             enum campaign_reason_kind kind, uint32_t failure_kinds)
 {
-    struct campaign_reason reason = campaign_reason_of(kind, "");
+    struct campaign_verdict_reason reason = campaign_reason_of(kind, "");
     for (size_t slot = 0; slot < tally->failure_count && !reason.failure; slot++) {
         if (failure_kinds >> tally->failures[slot].kind & 1) {
             reason.failure = &tally->failures[slot];
@@ -155,7 +155,7 @@ static void add_demands(struct campaign_reasons *list, const struct campaign_tal
             continue;
         }
 
-        struct campaign_reason reason =
+        struct campaign_verdict_reason reason =
             campaign_reason_of(kind_of_demand(tally, slot, demand.state), demand.sentence);
         reason.demand_slot = slot;
         reason.plain_at = demand.plain_at;

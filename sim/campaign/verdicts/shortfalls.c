@@ -14,10 +14,10 @@
 #include <math.h>
 #include <string.h>
 
-struct campaign_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall)
+struct campaign_verdict_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall)
 {
     assert(shortfall->covered < shortfall->demanded);
-    struct campaign_reason reason = campaign_reason_of(shortfall->kind, shortfall->sentence);
+    struct campaign_verdict_reason reason = campaign_reason_of(shortfall->kind, shortfall->sentence);
     reason.check = shortfall->check;
     reason.covered = shortfall->covered;
     reason.demanded = shortfall->demanded;

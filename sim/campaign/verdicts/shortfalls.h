@@ -25,7 +25,7 @@ struct campaign_shortfall {
 };
 
 /* The result borrows the shortfall's texts. */
-struct campaign_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall);
+struct campaign_verdict_reason campaign_shortfall_reason(const struct campaign_shortfall *shortfall);
 
 void campaign_add_bound_shortfalls(struct campaign_reasons *list, const struct campaign_tally *tally);
 /* Iterates from `*slot` = 0. */

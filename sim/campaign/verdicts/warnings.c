@@ -27,7 +27,7 @@ static size_t add_command_warnings(const struct campaign *campaign, bool is_ters
 
     size_t count = 0;
     struct campaign_reasons *list = campaign_command_reasons(campaign);
-    for (const struct campaign_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
+    for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(list, &reason);) {
         /* A violation ends a run early, so it is no news that an input was not used. But the user may believe that a
          * parameter has cured the flaw, and that the cure has failed. */
         bool is_explained = has_violation && reason->kind == CAMPAIGN_REASON_EXCUSED_INPUT;
@@ -52,7 +52,8 @@ static size_t add_scenario_warnings(const struct campaign *campaign, bool is_ter
             continue;
         }
 
-        for (const struct campaign_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
+        for (const struct campaign_verdict_reason *reason = NULL;
+             campaign_reasons_next(tally->reasons, &reason);) {
             if (campaign_reason_is_warning(reason) && count++ < SCENARIO_LINES_MAX) {
                 (void)snprintf(next_line(out), SCRIPT_TEXT_MAX, "%s: \"%.200s\": %s",
                                campaign_reason_label(reason), tally->scenario->name, reason->sentence);
