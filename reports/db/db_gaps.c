@@ -2,7 +2,6 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db_request.h"
 
-#include "reports/db/db_diagnosis.h"
 #include "reports/db/db_read.h"
 #include "reports/db/db_state.h"
 #include "sim/campaign/blocks.h"
@@ -238,7 +237,6 @@ void report_db_find_gaps(sqlite3 *handle, struct campaign *campaign)
     bool is_shard = lacks_shards(handle);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         campaign->tallies[i].is_shard = is_shard;
-        report_db_diagnosis_load(handle, &campaign->tallies[i]);
     }
 
     sqlite3_stmt *row = NULL;

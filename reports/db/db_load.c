@@ -4,6 +4,7 @@
 
 #include "reports/db/db_bugs.h"
 #include "reports/db/db_coverage.h"
+#include "reports/db/db_diagnosis.h"
 #include "reports/db/db_functions.h"
 #include "reports/db/db_load.h"
 #include "reports/db/db_read.h"
@@ -344,6 +345,7 @@ static void load_tally(struct report_loaded *all, struct report_db_reader *reade
     for (size_t i = 0; i < tally->failure_count; i++) {
         load_events(all->handle, scenario->number, &tally->failures[i]);
     }
+    report_db_diagnosis_load(all->handle, tally);
 }
 
 /* Reads the files that every campaign with --known has had. If one is gone, its findings count as new. */

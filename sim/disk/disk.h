@@ -185,8 +185,6 @@ uint64_t sim_disk_unsynced_bytes(const struct sim_disk *disk);
 uint64_t sim_disk_syncs(const struct sim_disk *disk); /* Completed since the reset. */
 uint64_t sim_disk_written_bytes(const struct sim_disk *disk); /* Likewise. */
 bool sim_disk_is_busy(const struct sim_disk *disk);   /* Something is under way. */
-/* When the oldest unanswered operation was asked; UINT64_MAX if there is none. */
-uint64_t sim_disk_waiting_since(const struct sim_disk *disk);
 /* The name of a file, for texts; "" when it has none. */
 const char *sim_disk_name(const struct sim_disk *disk, disk_file file);
 

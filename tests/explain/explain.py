@@ -50,9 +50,9 @@ class Explain(unittest.TestCase):
         self.check_comments(HERE / "drift.lua", result)
         self.assertTrue(result["certain"])
         self.assertRegex(self.text, r"without the clock drift on m. \(line 15\): 0 of 10 fail")
-        state = result["timeline"][-1]["what"]
-        self.assertRegex(state, r"m. is cut off; m. is slow \(CPU 2x\); the clock of m. drifts \(-80%\)")
-        self.assertNotIn("stall", state)
+        why = "\n".join(reason["text"] for reason in result["why"])
+        self.assertRegex(why, r"(?s)m. was cut off at line 16\n.*the clock of m. drifts \(-80%\), since line 15")
+        self.assertNotIn("stall", why)
         self.assertEqual(result, self.explain(HERE / "drift.lua", "--runs", 10, "--jobs", 3, "--md"))
         self.assertIn("| needed | without the partition", self.text)
         self.call(0, "replay", *self.words, "--without", 3)

@@ -9,22 +9,31 @@ cc=$2
 # shellcheck source=tests/faults/fixed.sh
 . "$root/tests/faults/fixed.sh"
 
-# state WORDS BODY: the last row of a Compose file's timeline after BODY.
+# Prints the faults that the record in run.db has in effect at the end of its run.
+lasting_faults() {
+    python3 -c 'import json, sqlite3
+(run,) = (json.loads(text) for text, in sqlite3.connect("run.db").execute("SELECT json FROM activity"))
+print(*(fault["label"] for fault in run["faults"] if fault["to_ns"] >= run["end_ns"]), sep="; ")'
+}
+
+# state WORDS BODY: the faults that a Compose file's run has in effect after BODY.
 state() {
     echo "scenario 'case' { run = function(c) local all = c:compose() local a, b = all.a, all.b sleep(1)
         $2 sleep(0.01) expect(false) end }" >case.lua
-    gives 1 "s  *now $1\$" run case.lua --compose compose.yaml --images fixed.tar --seed 1 --jobs 1
+    gives 1 'expected false' run case.lua --compose compose.yaml --images fixed.tar --seed 1 --jobs 1 --db run.db
+    is "the faults in effect" "$1" "$(lasting_faults)"
 }
 
-test_case "the last row has the faults of services"
-state 'a has no power' 'a:power_off()'
-state 'a is down; b is paused' 'a:crash() b:pause()'
+test_case "a run's record has the faults of services"
+state 'a loses power' 'a:power_off()'
+state 'a crashes; b is paused' 'a:crash() b:pause()'
 state 'a port is blocked from a to b' 'c:cut(a, b, { port = 80 })'
-state 'no fault is in effect' 'a:power_off() sleep(1) a:restart()'
+state '' 'a:power_off() sleep(1) a:restart()'
 
 test_case "it has a member's name that does not resolve"
-echo "scenario 'case' { cluster = { members = 1 }, run = function(c) c:dns(c[1], false) expect(false) end }" >case.lua
-gives 1 's  *now name lookups of m1 fail or are slow$' run case.lua --server driver.lua --seed 1 --jobs 1
+echo "scenario 'case' { cluster = { members = 1 }, run = function(c) c:dns(c[1], false) sleep(0.01) expect(false) end }" >case.lua
+gives 1 'expected false' run case.lua --server driver.lua --seed 1 --jobs 1 --db run.db
+is "the faults in effect" 'name lookups of m1 fail or are slow' "$(lasting_faults)"
 
 # The cost of a run is estimated from its simulated time, and this program is idle.
 test_case "explain stops at its budget, and tests the latest faults first"

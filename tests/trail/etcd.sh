@@ -7,9 +7,9 @@ cases=$(cd "$(dirname "$0")/cases" && pwd)
 . "$(dirname "$0")/../server/common.sh"
 
 test_case "a connection that has not resumed has a row, but only while its link is open"
-on_etcd 1 'c2  *its TCP connection with m1 (port 2379) has not resumed' replay "$cases/offline.lua" --seed 1
+on_etcd 1 'watcher  *its TCP connection with m1 (port 2379) has not resumed' replay "$cases/offline.lua" --seed 1
 sed '/c:heal/d; s/2\*min/1/; s/60\*s/10/' "$cases/offline.lua" >cut.lua
-on_etcd 1 'c2 is cut off' replay cut.lua --seed 1
+on_etcd 1 'client watcher was cut off at line 6' replay cut.lua --seed 1
 lacks 'has not resumed'
 
 test_case "the README's lock fits the width, with all its columns"

@@ -56,7 +56,7 @@ lacks 'too common'
 
 test_case "each holder that gives up has a row"
 gives 1 'found #keys = ' run holder-gives-up.lua --fail-fast --jobs 1
-is "holders" $((10 - $(sed -n 's/^expect.*found #keys = \([0-9]*\).*/\1/p' out))) "$(grep -c ' c[0-9]*  *gives up lease' out)"
+is "holders" $((10 - $(sed -n 's/^expect.*found #keys = \([0-9]*\).*/\1/p' out))) "$(grep -c ' cli#[0-9]*  *gives up lease' out)"
 
 test_case "a serializable read says so, and a replay names its page"
 FAULTLINE_OUTPUT=short gives 1 'get "color" (serializable) ← ' replay first.lua --seed 1 --html page.html

@@ -393,6 +393,11 @@ void diagnosis_ask_about_finding(const struct diagnosis *diagnosis, const struct
         const struct diagnosis_call *call = find_exposing_call(diagnosis, finding);
         if (call) {
             (void)diagnosis_explain_read(&inquiry, 0, call);
+        } else if (member != 0) { /* A rule inside the cluster may fail because a disk has lost data. */
+            uint32_t first = chain->count;
+            (void)diagnosis_explain_faults(&inquiry, 0, member, SIM_HINDERS_DATA, SIM_DEGREE_DEGRADES,
+                                           (struct diagnosis_period){0, finding->time_ns});
+            diagnosis_mark_asides(&inquiry, 0, first);
         }
     }
 }

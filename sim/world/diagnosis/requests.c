@@ -1,6 +1,7 @@
 /* Answers why a request got no reply, or a late one. Of the moments at which the request was open, it explains one at
  * which something kept its member from serving it: the last if that was so from the start, and otherwise the first. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/stall.h"
 #include "sim/world/diagnosis/journal.h"
 #include "sim/world/inside.h"
 
