@@ -99,6 +99,13 @@ def _(run, client, text, line):
     return any(call.client == client and call.sent >= run.line_time(line) and "← ok" not in call.reply for call in run.calls(text))
 
 
+@rule(r"the reply came at <T>, but the timeout of <M> is <SPAN>")
+def _(run, time, client, span):
+    has_timed_out = any(event.time < time for event in run.find(client, ("return",), "timeout"))
+    is_unseen = not run.find(None, ("receive stream",))  # On etcd, a reply's arrival is no event.
+    return span == 2 and has_timed_out and (is_unseen or run.happens(client, ("receive stream",), "", time))
+
+
 @rule(r"<M> was backing off: it had last tried to connect at <T>, to <M>")
 def _(run, client, time, member):
     is_unreachable = not run.is_up(member, time + TICK) or run.is_cut(client, member, time + TICK)
@@ -260,7 +267,8 @@ def _(run, member, _key):
 @rule(r"<M> answered (with the value of|without) the <CALL> of line <N>")
 def _(run, member, how, text, line):
     has_value = re.search(r'= ("\w+")', text)[1] in last_read(run).text
-    return endpoint(run, last_read(run).machine) == member and has_value == (how != "without") and has_written(run, text, line)
+    return endpoint(run, last_read(run).machine) == member and has_value == (how != "without") and \
+        (has_written(run, text, line) or (has_value and any(call.sent >= run.line_time(line) for call in run.calls(text))))
 
 
 @rule(r"<M> had not applied the <CALL> of line <N>")
