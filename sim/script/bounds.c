@@ -30,6 +30,18 @@ bool script_bound_is_broken(const struct script_expect *row, double value)
     return (value < low && !only_rises) || (value > high && !is_stat(row, "min"));
 }
 
+bool script_may_lack_metric(const struct script_scenario *scenario, const char *metric)
+{
+    for (uint32_t slot = 0; slot < scenario->expect_count; slot++) {
+        const struct script_expect *row = &scenario->expects[slot];
+        bool is_unconditional = row->where_count == 0 && !row->other;
+        if (is_stat(row, "count") && row->min == 0 && is_unconditional && strcmp(row->of, metric) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool script_bound_binds(const struct script_scenario *scenario, const struct script_expect *row,
                         bool is_strict)
 {

@@ -12,6 +12,8 @@ bool script_bound_is_broken(const struct script_expect *row, double value);
 /* Does the row apply to any number of runs? Otherwise it is an estimate, which a small sample may miss by chance. */
 bool script_bound_binds(const struct script_scenario *scenario, const struct script_expect *row,
                         bool is_strict);
+/* Does a bound on the metric's count have the minimum 0? The scenario then expects campaigns without a value. */
+bool script_may_lack_metric(const struct script_scenario *scenario, const char *metric);
 /* The row's statistic over these values; NAN if none is of its metric. */
 double script_bound_value(const struct script_expect *row, const struct script_metric *metrics,
                           uint32_t count);

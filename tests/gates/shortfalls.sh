@@ -29,6 +29,11 @@ bound() { scenario "expect = { $1 }," "$2"; }
 demand expect
 bound '{ stat = "max", of = "a_time", max = 1 }' 'if none then record("a_time", 0.5) end'
 gives 2 '' run case.lua
+optional='{ stat = "max", of = "a_time", max = 1 }, { stat = "count", of = "a_time", min = 0 }'
+bound "$optional" 'if none then record("a_time", 0.5) end'
+gives 0 'too few runs to tell: .*no value' run case.lua
+bound "$optional" 'if half then record("a_time", 2) end'
+gives 1 'max of a_time' run case.lua
 bound '{ stat = "max", of = "a_time", max = 1 }' "$if_served"
 gives 3 'only 2 of 4 runs have a value' run case.lua --json r.json --junit r.xml
 has '"covered": 2' r.json

@@ -235,6 +235,9 @@ enum campaign_demand_state campaign_expect_state(const struct campaign_tally *ta
     if ((has_unrecorded_metric(tally) || tally->wrong > 0) && !campaign_tally_metric(tally, expect->of)) {
         return CAMPAIGN_OPEN; /* The mistake is the scenario's. */
     }
+    if (isnan(value) && script_may_lack_metric(tally->scenario, expect->of)) {
+        return CAMPAIGN_OPEN;
+    }
     if (script_bound_is_broken(expect, value) &&
         (campaign_bound_binds(tally, expect) ||
          (!tally->scenario->is_experiment && is_broken_throughout(tally, expect, low, high)))) {

@@ -136,7 +136,8 @@ static void count_metrics(const struct script_run *run)
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         const struct script_expect *row = &scenario->expects[i];
         count_if_unrecorded(run, row->of);
-        bool may_be_absent = strcmp(row->stat, "count") == 0 && !is_strict;
+        bool may_be_absent =
+            (strcmp(row->stat, "count") == 0 && !is_strict) || script_may_lack_metric(scenario, row->of);
         if (!may_be_absent &&
             script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
             count_metric(run, row->of);
