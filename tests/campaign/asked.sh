@@ -25,7 +25,7 @@ ends 0 run scenarios/swarm/everything.lua --seeds 1..80 --jobs 1 -v
 # Names are as wide as the first column; behind them stand the roles.
 awk '
     /^ +request / { is_on = 1; next }
-    !is_on || /^ +(note|operations): | exempted: / { next }
+    !is_on || /^ +(note|operations): | exempted: | excused exits?: / { next }
     /never requested/ {
         print "asked: found" $0 ", expected nothing"
         has_failed = 1

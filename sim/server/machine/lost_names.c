@@ -50,7 +50,7 @@ void server_explain_lost_names(struct sim_world *world)
         check_evidence_count(world->check, CHECK_EVIDENCE_LIMITED_NAMES, "", loss.limited_count);
     }
 
-    /* Nobody has asked about names in a run with only linux_names, so their absence is no news. */
+    /* The user has not asked about names in a run with only linux_names, so their absence is no news. */
     bool has_finding = check_first(world->check) || check_first_known(world->check);
     if (!has_finding || (!example && !options->has_strict_names)) {
         return;
