@@ -2,6 +2,7 @@
 
 local RECENT = 30 -- The server limits the rate of this line.
 local CRASH_DELAY = 1 -- Seconds between a request and the crash that it causes, on a slow machine.
+local STATUS_AGE_MAX = 5 -- Seconds; the driver's list of voters prints a member's status.
 
 ---@param run table
 ---@param kind string
@@ -17,13 +18,16 @@ local function last_until(run, kind, pattern, member, time)
   return found
 end
 
----The crash came with a compaction, and the member has served no request since it began to join.
+---The crash came with a compaction, and the member last said that it was joining, or has never served since.
 ---@param run table
 ---@return boolean
 local function has_compacted_while_joining(run)
   local member = run.finding.member or run.machine
   local request = last_until(run, "log", "compacting kv database by user request", member, run.time)
   if not request or run.time - request.time > CRASH_DELAY then return false end
+
+  local status = last_until(run, "log", "^Status: ", member, run.time)
+  if status and status.text:find "joining cluster" and run.time - status.time < STATUS_AGE_MAX then return true end
 
   local join = last_until(run, "log", "^%$ start%.sh %S+ tcp:", member, run.time)
   for _, reply in ipairs(join and run:select("return", { status_name = "ok" }) or {}) do
