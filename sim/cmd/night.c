@@ -2,6 +2,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/night.h"
 
+#include "reports/db/db_load.h"
+#include "reports/stored_gates.h"
 #include "reports/write_error.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/night/renewal.h"
@@ -57,13 +59,18 @@ static bool read_results(struct campaign_remembered_list *list, const char *path
         return false;
     }
 
-    const struct campaign *campaign = report_loaded_campaign(loaded);
-    campaign_remember_runs(list, campaign);
-    if (!has_only_single_runs(campaign)) {
-        campaign_remember_samples(list, campaign);
+    struct campaign campaign = *report_loaded_campaign(loaded);
+    struct report_trend of_gates = {0};
+    bool is_read = report_gates_compare(report_loaded_gates(loaded), &campaign, path, &of_gates, error);
+    campaign.changes = of_gates.changes;
+
+    campaign_remember_runs(list, &campaign);
+    if (!has_only_single_runs(&campaign)) {
+        campaign_remember_samples(list, &campaign);
     }
+    report_trend_release(&of_gates);
     report_loaded_free(loaded);
-    return true;
+    return is_read;
 }
 
 /* An empty folder of the job's would replace the memory in its cache, so the folder comes only with the file. */

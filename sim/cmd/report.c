@@ -252,11 +252,11 @@ static bool compare_with_baselines(const char *command, const char *db, const st
 
 /* A night whose reports are lost forgets nothing. Returns whether all files were written. */
 static bool write_night(struct target *target, const struct campaign *campaign, const struct report_words *words,
-                        const struct report_trend *gate, bool is_written)
+                        const struct report_trend *gate, const char *db, bool is_written)
 {
     is_written = cmd_night_renew(&target->night, campaign, words, is_written) && is_written;
     if (target->summary && is_written) {
-        is_written = cmd_summary_write(target->summary, campaign, words, gate);
+        is_written = cmd_summary_write(target->summary, campaign, words, gate, db);
         target->summary = NULL;
     }
     return is_written;
@@ -313,7 +313,7 @@ static int write_reports(const char *command, const char *db, struct target *tar
         status = status == CMD_HELD ? CMD_UNJUDGED : status;
     }
     const struct report_trend *gate = of_gates.changes ? &of_gates : &target->trend;
-    if (!write_night(target, campaign, report_loaded_words(loaded), gate, count == 0) && status == CMD_HELD) {
+    if (!write_night(target, campaign, report_loaded_words(loaded), gate, db, count == 0) && status == CMD_HELD) {
         status = CMD_UNJUDGED;
     }
     int coverage_status = target->coverage ? write_coverage(command, campaign, target->coverage) : CMD_HELD;

@@ -168,7 +168,8 @@ static bool write_all(struct run *run, const struct campaign *campaign)
     bool is_written = write_reports(run, campaign);
     is_written = cmd_night_renew(&run->night, campaign, &run->words, is_written) && is_written;
     if (run->summary_path && is_written) {
-        is_written = cmd_summary_write(run->summary_path, campaign, &run->words, run->files.trend);
+        is_written =
+            cmd_summary_write(run->summary_path, campaign, &run->words, run->files.trend, run->db_path);
         run->summary_path = NULL;
     }
     return is_written;

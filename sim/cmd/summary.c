@@ -10,6 +10,7 @@
 #include "sim/campaign/finding_list.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/night/samples.h"
+#include "sim/campaign/print.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/statistics/worst.h"
 #include "sim/campaign/text_stream.h"
@@ -28,7 +29,8 @@ struct summary {
     const struct campaign *campaign;
     const struct report_words *words;
     const struct report_trend *gate;
-    char **failures; /* As text. Those that a line can accept come last. */
+    const char *results_path; /* May be NULL. */
+    char **failures;          /* As text. Those that a line can accept come last. */
     size_t failure_count;
 };
 
@@ -117,6 +119,18 @@ static const struct campaign_change *find_regressed(const struct campaign_change
     return NULL;
 }
 
+/* A new baseline on its usual seeds need not show what other seeds have shown. */
+static void print_baseline_advice(FILE *out, const struct summary *summary,
+                                  const struct campaign_change *change)
+{
+    fputs("to accept it, record the baseline again", out);
+    if (change->has_other_seeds && summary->results_path) {
+        fputs(" with --retry ", out);
+        campaign_print_quoted(out, summary->results_path);
+    }
+    fputc('\n', out);
+}
+
 static void add_objection(struct summary *summary, const struct campaign_objection *objection)
 {
     struct campaign_text_stream text;
@@ -124,8 +138,9 @@ static void add_objection(struct summary *summary, const struct campaign_objecti
     fprintf(out, "%s: %s\n", campaign_verdict_word(objection->verdict), objection->sentence);
 
     struct campaign_command command = whole_command(summary->words);
+    const struct campaign_change *change = NULL;
     if (objection->kind == CAMPAIGN_OBJECTION_REGRESSION) {
-        const struct campaign_change *change = find_regressed(summary->campaign->changes);
+        change = find_regressed(summary->campaign->changes);
         if (change) {
             fprintf(out, "  %s of \"%s\" went from %.4g to %.4g\n", change->metric, change->scenario->name,
                     change->before, change->now);
@@ -141,7 +156,9 @@ static void add_objection(struct summary *summary, const struct campaign_objecti
         print_if_usable(out, &command);
     }
 
-    if (objection->remedy.advice) {
+    if (change) {
+        print_baseline_advice(out, summary, change);
+    } else if (objection->remedy.advice) {
         print_remedy_line(out, objection->remedy.advice);
     }
     add_failure_text(summary, &text);
@@ -324,7 +341,7 @@ static bool write_clean(const char *path, struct campaign_text_stream *stream)
 }
 
 bool cmd_summary_write(const char *path, const struct campaign *campaign, const struct report_words *words,
-                       const struct report_trend *gate)
+                       const struct report_trend *gate, const char *results_path)
 {
     struct campaign_text_stream text;
     FILE *out = campaign_text_open(&text);
@@ -332,7 +349,11 @@ bool cmd_summary_write(const char *path, const struct campaign *campaign, const 
     if (campaign_exit_status(campaign) == 0) {
         print_pass(out, campaign);
     } else {
-        print_failure_texts(out, &(struct summary){.campaign = campaign, .words = words, .gate = gate});
+        struct summary summary = {.campaign = campaign,
+                                  .words = words,
+                                  .gate = gate,
+                                  .results_path = results_path};
+        print_failure_texts(out, &summary);
     }
 
     bool is_written = write_clean(path, &text);

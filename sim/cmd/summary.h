@@ -11,9 +11,9 @@
 #include "sim/campaign/command.h"
 
 /* `words` are the campaign's stored options, and `gate` is the comparison that has given it its changes, if it has any.
- * Returns false after printing an error. */
+ * `results_path` is NULL if no file stores the campaign. Returns false after printing an error. */
 bool cmd_summary_write(const char *path, const struct campaign *campaign, const struct report_words *words,
-                       const struct report_trend *gate);
+                       const struct report_trend *gate, const char *results_path);
 /* A command that ends with an error writes no summary. This adds to the error how to repeat it outside the job. */
 void cmd_summary_print_repetition(const struct campaign_command *command);
 

@@ -20,6 +20,7 @@ from pathlib import Path
 
 PROGRAM = Path(sys.argv[1]).resolve()
 SCRIPT = subprocess.check_output([str(PROGRAM), "version", "--job-script"], text=True).strip()
+RECORD_BASELINE = [str(PROGRAM), "run", "scenarios", "--param", "offset=0", "--db", "base.db", "-q", "--jobs", "1"]
 NIGHT_COUNT = 8
 SCREEN_LINES = 24
 FAULT_KINDS = ["bug", "many bugs", "maximum", "mean", "regression"]
@@ -170,6 +171,19 @@ class Project:
                 return "acceptance"
         return ""
 
+    def renew_baseline(self, status: int) -> str:
+        """The owner follows the last line of the last log. The new baseline accepts all regressions that were met."""
+        line = self.log.splitlines()[-1] if status == 1 else ""
+        if not line.startswith("to accept it, record the baseline again with --retry "):
+            return ""
+
+        self.write()
+        subprocess.run([*RECORD_BASELINE, *line.split()[-2:]], check=False, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        for fault in self.faults:
+            if fault.kind == "regression" and fault.is_met:
+                fault.is_open = False
+        return "new baseline"
+
     def check(self, status: int, mishap: str, history: list[str]) -> None:
         problem = ""
         if status not in expected_statuses(self.faults, mishap):
@@ -189,12 +203,13 @@ def play(seed: int, counts: Counter[str]) -> None:
         Path(folder).mkdir()
     Path("bin/faultline").symlink_to(PROGRAM)
     project.write()
-    subprocess.run([str(PROGRAM), "run", "scenarios", "--param", "offset=0", "--db", "base.db", "-q", "--jobs", "1"],
-                   check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(RECORD_BASELINE, check=True, stdout=subprocess.DEVNULL)
 
     history: list[str] = []
+    status, mishap = 0, ""
     for night in range(1, NIGHT_COUNT + 1):
-        events = [project.accept() if dice.random() < 0.4 else "", project.fix() if dice.random() < 0.5 else ""]
+        events = [project.renew_baseline(status) if not mishap and dice.random() < 0.5 else "",
+                  project.accept() if dice.random() < 0.4 else "", project.fix() if dice.random() < 0.5 else ""]
         if dice.random() < 0.3:
             project.shard_count = dice.choice([0, 0, 1, 2, 3])
             events.append(f"{project.shard_count} shards")
@@ -218,7 +233,7 @@ def play(seed: int, counts: Counter[str]) -> None:
 
         if dice.random() < 0.15:
             project.write()
-            status = project.job(0)
+            status, mishap = project.job(0), ""
             history.append(f"seed {seed}, a push: status {status}")
             project.check(status, "", history)
             counts["pushes"] += 1

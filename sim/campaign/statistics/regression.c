@@ -40,6 +40,22 @@ static const struct campaign_tally *find_tally(const struct campaign *campaign,
     return count == 1 ? found : NULL;
 }
 
+/* A baseline that has repeated a remembered sample accepts that sample's values, and only on its seeds. All other
+ * samples are compared with the baseline's fresh seeds. */
+static const struct campaign_tally *find_baseline_sample(const struct campaign_tally *baseline,
+                                                         const struct campaign_tally *sample)
+{
+    const struct campaign_tally *found = baseline;
+    size_t slot = 0;
+    for (const struct campaign_tally *next; (next = campaign_next_sample(baseline, &slot));) {
+        found = next;
+        if (next->lowest_seed == sample->lowest_seed && next->highest_seed == sample->highest_seed) {
+            break;
+        }
+    }
+    return found;
+}
+
 static void add_change(struct campaign_changes *changes, const struct campaign_tally *tally,
                        const char *metric, struct campaign_run_means before, struct campaign_run_means now)
 {
@@ -125,6 +141,12 @@ static void add_scenario(struct campaign_changes *changes, const struct campaign
         mark_if_requests_fail(&changes->items[i], before, now, changes->limit_percent);
     }
     add_change(changes, now, "simulated_time", before->held_times, now->held_times);
+
+    bool has_other_seeds =
+        before->lowest_seed != now->lowest_seed || before->highest_seed != now->highest_seed;
+    for (size_t i = first; i < changes->count; i++) {
+        changes->items[i].has_other_seeds = has_other_seeds;
+    }
 }
 
 static bool has_new_scenario(const struct campaign *before, const struct campaign *now, const char *file)
@@ -251,7 +273,7 @@ struct campaign_changes *campaign_changes_new(const struct campaign *before, con
         const struct campaign_tally *earlier = find_tally(before, now->tallies[i].scenario);
         size_t slot = 0;
         for (const struct campaign_tally *sample; (sample = campaign_next_sample(&now->tallies[i], &slot));) {
-            add_scenario(changes, earlier ? earlier : &absent, sample);
+            add_scenario(changes, earlier ? find_baseline_sample(earlier, sample) : &absent, sample);
         }
     }
     add_renamed(changes, before, now);

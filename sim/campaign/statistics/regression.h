@@ -36,6 +36,7 @@ struct campaign_change {
         double before, now;   /* by these medians or means. */
     } guessed;
     uint64_t seed_first, seed_last; /* The sample's seeds; a night compares each sample by itself. */
+    bool has_other_seeds;           /* The baseline's runs are of other seeds than the sample's. */
 };
 
 struct campaign_changes {
