@@ -102,8 +102,10 @@ struct driver_terms {
     raft_term logged; /* and of its lines. */
     raft_index commits[DRIVER_SOURCE_COUNT];
     raft_term settled;
-    uint32_t poll_count; /* Those that count towards settling `latest`, */
-    uint64_t since_ns;   /* and when the first was. */
+    uint32_t poll_count;            /* Those that count towards settling `latest`, */
+    uint64_t since_ns;              /* and when the first was. */
+    uint64_t earlier_failed_writes; /* The disk's count when this incarnation began. */
+    bool is_damage_excused;
     bool has_lost_power;
     bool has_polled_commit;               /* The latest poll had one. */
     raft_index due_commit, marked_commit; /* The cluster's highest and its own, at the latest mark. */

@@ -6,7 +6,8 @@
  *     monotone    a running member's commit index never falls
  *
  * A server may show a term that it has not yet stored. A term is therefore *settled* only once the member has named
- * a leader in it for an election timeout, and in several polls at which its disk was idle. */
+ * a leader in it for an election timeout, and in several polls at which its disk was idle. No term settles after a
+ * failed write of that incarnation, but a failed write does not excuse the loss of a term that had settled. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/drivers/lua_driver.h"
 
@@ -26,9 +27,6 @@ static const char *why_forgotten(const struct driver_run *run, const struct sim_
     if (machine->has_forgotten) {
         return "whose files were wiped, truncated or rolled back";
     }
-    if (machine->is_harmed) {
-        return "whose disk was damaged, full or failing";
-    }
     if (run->members[machine->number].terms.has_lost_power &&
         !sim_world_can(run->world, SIM_CAN_POWER_LOSS)) {
         return "after a power loss, which the driver does not tolerate";
@@ -38,17 +36,43 @@ static const char *why_forgotten(const struct driver_run *run, const struct sim_
     return (run->file->table.guarantees & durable) == 0 ? "that is not guaranteed to keep its data" : NULL;
 }
 
+static void excuse_restart(struct driver_run *run, const struct sim_machine *machine, const char *cause)
+{
+    check_limit(run->world->check, CHECK_LIMIT_EVIDENCE, TERM_CHECKERS,
+                "terms were not compared across the restart of a member %s", cause);
+    driver_cluster_of(run, machine->number)->leadership_count = 0;
+    run->members[machine->number].terms.settled = 0;
+}
+
 void driver_terms_start(struct driver_run *run, const struct sim_machine *machine)
 {
     struct driver_terms *terms = &run->members[machine->number].terms;
     const char *cause = why_forgotten(run, machine);
     if (cause && machine->life > 1 && run->has_terms) {
-        check_limit(run->world->check, CHECK_LIMIT_EVIDENCE, TERM_CHECKERS,
-                    "terms were not compared across the restart of a member %s", cause);
-        driver_cluster_of(run, machine->number)->leadership_count = 0;
-        terms->settled = 0;
+        excuse_restart(run, machine, cause);
     }
-    *terms = (struct driver_terms){.settled = terms->settled};
+    *terms =
+        (struct driver_terms){.settled = terms->settled,
+                              .earlier_failed_writes = sim_disk_damage(machine->disk)->failed_write_count};
+}
+
+/* A disk delivers corrupted data and read errors only when the server reads, which is after its start. */
+static void excuse_damaged_members(struct driver_run *run)
+{
+    for (uint32_t member = 1; member <= run->world->member_count; member++) {
+        const struct sim_machine *machine = run->world->machines[member];
+        struct driver_terms *terms = &run->members[member].terms;
+        if (machine->life <= 1 || !machine->is_harmed || terms->is_damage_excused) {
+            continue;
+        }
+
+        const struct sim_disk_damage *damage = sim_disk_damage(machine->disk);
+        bool has_failed_read = damage->error_count > damage->failed_write_count + damage->failed_sync_count;
+        if (damage->has_bad_data || has_failed_read) {
+            excuse_restart(run, machine, "whose disk had failed a sync or a read, or returned damaged data");
+            terms->is_damage_excused = true;
+        }
+    }
 }
 
 static struct check_finding *new_finding(const struct sim_machine *machine, enum check_judge checker,
@@ -120,10 +144,14 @@ void driver_terms_see(struct driver_run *run, const struct sim_machine *machine,
     if (is_outside(machine) && leader != machine->number) {
         return;
     }
+
+    excuse_damaged_members(run);
     if (term != terms->latest || term < terms->settled) {
         check_new_term(terms, machine, term);
     }
-    if (leader != RAFT_NONE && !sim_disk_is_busy(machine->disk)) {
+
+    bool has_failed_write = sim_disk_damage(machine->disk)->failed_write_count > terms->earlier_failed_writes;
+    if (leader != RAFT_NONE && !has_failed_write && !sim_disk_is_busy(machine->disk)) {
         if (terms->poll_count++ == 0) {
             terms->since_ns = run->world->now_ns;
         }
@@ -147,6 +175,7 @@ void driver_terms_see_line(struct driver_run *run, const struct sim_machine *mac
         return;
     }
 
+    excuse_damaged_members(run);
     check_exercised(run->world->check, CHECK_VOTE);
     if (term < terms->logged) {
         report_fall(machine, "term fell", term, terms->logged);

@@ -138,6 +138,15 @@ with_term 'a term that a restart forgets, unless it was new or the disk is gone'
 plays 1 'term fell across a restart' 'sleep(3); c:followers()[1]:crash()'
 plays 0 '1 held' 'c:followers()[1]:crash()'
 plays 0 'terms were not compared.* wiped' 'sleep(3); local m = c:followers()[1]; m:crash(); m:wipe(); m:restart()'
+given 'a full disk excuses the loss of only those terms that came after a failed write' 'd.programs = { "./echo", "sh", "sync" }
+    function d.status(m) local r = old.status(m); if m.incarnation > 1 then r.term = r.term and 0 end; return r end'
+filled='local m = c:followers()[1]; m:disk { full = 1 }'
+plays 1 'term fell across a restart' "sleep(3); $filled; m:crash(); m:disk { full = 0 }"
+plays 1 'term fell across a restart' "sleep(3); $filled; c:exec({ 'sh', '-c', 'echo x >/data/x' }, { on = m }); m:crash(); m:disk { full = 0 }"
+plays 0 '1 held' "$filled; c:exec({ 'sh', '-c', 'echo x >/data/x' }, { on = m }); sleep(3); m:crash(); m:disk { full = 0 }"
+lacks 'terms were not compared'
+plays 0 'terms were not compared.* failed a sync' "sleep(3); local m = c:followers()[1]; m:disk { error = { sync = 1 } }
+    c:exec({ 'sh', '-c', 'echo x >/data/x; sync /data/x' }, { on = m }); m:crash(); m:disk { error = { sync = 0 } }"
 with_term 'wiped followers may repeat a term, also if only leaders report one' 'r.leader == m and 1 or nil'
 plays 0 'terms were not compared' "for _, m in ipairs(c:followers()) do m:crash(); m:wipe(); m:restart() end; $failover"
 with_commit() { given "$1" "function d.status(m) local r = old.status(m); r.commit = r.commit and ($2); return r end"; }
