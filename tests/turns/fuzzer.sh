@@ -65,6 +65,14 @@ on 'stream floods' 0 "slows the members' links" replay case.lua --seed 1 -v
 on 'stream floods next_not_lowered' 1 '^progress: .* serves no write' replay case.lua --seed 1 -v
 has "slows the members' links"
 
+test_case "a small buffer limits the delay, but only until the flood has lasted"
+slowed() { grep -c " note: the fuzzer slows the members' links" out; }
+script 'require "programs.livelock" (c, function() sleep(param("wait", 1) * E) end, 1*KiB)' 'network = { latency = 0.01*ms },'
+on 'stream floods' 0 "slows the members' links" replay case.lua --seed 1 -v
+is "the delays of a short flood" 1 "$(slowed)"
+on 'stream floods' 0 "slows the members' links" replay case.lua --seed 1 -v --param wait=30
+is "the delays of a lasting flood" 2 "$(slowed)"
+
 test_case "sound servers hold: with a lease, with a vote that is saved by renaming, and without a disk"
 set -- fuzz --param turns=true --param length=short --seeds $seeds --jobs 1
 on 'stream lease' 0 '1 held' "$@"
