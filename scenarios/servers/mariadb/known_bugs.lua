@@ -2,6 +2,7 @@
 
 local PAGE_BYTES = 16384
 local DOUBLEWRITE = { first = 64, last = 191 } -- These pages of ibdata1 are only copies.
+local DICTIONARY = { first = 8, last = 12 } -- These pages of ibdata1 are the roots of the lists of tables, columns and indexes.
 local WRITE_BACK = 60 -- Seconds after which the kernel has made a write durable.
 local SYNC_TIME = 0.1 -- Ample for one sync of a disk that is not stalled.
 
@@ -31,20 +32,33 @@ local function follows_checkpoint(run, loss)
   return false
 end
 
----The purge finds its undo log out of order. The last power loss took back whole pages of that
----file, which thus have valid checksums, although a checkpoint had passed them.
+---The last power loss took back a whole page of ibdata1, which thus has a valid checksum, although a checkpoint had passed it.
+---@param run table
+---@param is_wanted fun(page: integer): boolean
+---@return boolean
+local function has_stale_page(run, is_wanted)
+  local member = run.finding.member
+  local outage = table.remove(run:select("power off", nil, member))
+  for _, loss in ipairs(outage and run:select("disk lost", "/ibdata1 ", member) or {}) do
+    if loss.time == outage.time and is_wanted(loss.offset // PAGE_BYTES) and follows_checkpoint(run, loss) then return true end
+  end
+  return false
+end
+
+---The purge finds its undo log out of order.
 ---@param run table
 ---@return boolean
 local function is_undo_log_stale(run)
-  local member = run.finding.member
-  local failure = run:select("log", "Failing assertion: tail%.trx_no <= last_trx_no", member)[1]
-  local outage = table.remove(run:select("power off", nil, member))
-  for _, loss in ipairs(failure and outage and run:select("disk lost", "/ibdata1 ", member) or {}) do
-    local page = loss.offset // PAGE_BYTES
-    local is_copy = page >= DOUBLEWRITE.first and page <= DOUBLEWRITE.last
-    if loss.time == outage.time and not is_copy and follows_checkpoint(run, loss) then return true end
-  end
-  return false
+  local failure = run:select("log", "Failing assertion: tail%.trx_no <= last_trx_no", run.finding.member)[1]
+  return failure ~= nil and has_stale_page(run, function(page) return page < DOUBLEWRITE.first or page > DOUBLEWRITE.last end)
+end
+
+---InnoDB no longer knows a table.
+---@param run table
+---@return boolean
+local function is_dictionary_stale(run)
+  local failure = run:select("log", "1932 Table '[^']*' doesn't exist in engine")[1]
+  return failure ~= nil and has_stale_page(run, function(page) return page >= DICTIONARY.first and page <= DICTIONARY.last end)
 end
 
 ---A power loss tore the very page that InnoDB cannot read, although a checkpoint had passed it.
@@ -96,9 +110,9 @@ return {
   {
     id = "skipped-sync", title = "InnoDB never syncs a page that it writes during another sync of the file",
     reproductions = { "skipped-sync.lua" },
-    symptoms = { "assertion: *[ERROR] Aborting" },
+    symptoms = { "assertion: *[ERROR] Aborting", "progress: mN serves no write" },
     consequences = { "progress: *no write has succeeded", "assertion: *InnoDB: Assertion failure in file *purge.cc*" },
-    cause = function(run) return is_sync_skipped(run) or is_undo_log_stale(run) end,
+    cause = function(run) return is_sync_skipped(run) or is_undo_log_stale(run) or is_dictionary_stale(run) end,
   },
   {
     id = "read-before-sync", title = "A client reads a commit that a crash then undoes",
