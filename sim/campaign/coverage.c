@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/coverage.h"
 
+#include "sim/campaign/evidence.h"
+
 #include <inttypes.h>
 
 uint64_t campaign_fault_total(const struct campaign_tally *tally, uint32_t number)
@@ -75,7 +77,11 @@ void campaign_coverage_sum(FILE *out, const struct campaign_tally *tally)
             coverage.kinds, coverage.pairs);
     const char *lead = "; never injected:";
     for (uint32_t number = 0; sim_coverage_name(number); number++) {
-        if (campaign_fault_total(tally, number) == 0 && !(tally->is_server && number == SIM_FAULT_TIMER)) {
+        /* A fault that befalls a server's packet has no cell in the table of messages. */
+        bool has_hit_packet = number >= SIM_FAULT_COUNT &&
+                              campaign_count_of(tally, 1, CHECK_EVIDENCE_FAULT, sim_coverage_name(number), NULL) > 0;
+        if (campaign_fault_total(tally, number) == 0 && !has_hit_packet &&
+            !(tally->is_server && number == SIM_FAULT_TIMER)) {
             fprintf(out, "%s %s", lead, sim_coverage_name(number));
             lead = ",";
         }

@@ -149,6 +149,10 @@ plays 0 'terms were not compared.* failed a sync' "sleep(3); local m = c:followe
     c:exec({ 'sh', '-c', 'echo x >/data/x; sync /data/x' }, { on = m }); m:crash(); m:disk { error = { sync = 0 } }"
 with_term 'wiped followers may repeat a term, also if only leaders report one' 'r.leader == m and 1 or nil'
 plays 0 'terms were not compared' "for _, m in ipairs(c:followers()) do m:crash(); m:wipe(); m:restart() end; $failover"
+given 'the coverage counts the loss of a packet' ''
+plays 0 'never injected:.* loss,' 'sleep(1)'
+plays 0 '^faults injected: .* loss' 'sleep(1)' 'network = { loss = 0.05 },'
+lacks 'never injected:.* loss,'
 with_commit() { given "$1" "function d.status(m) local r = old.status(m); r.commit = r.commit and ($2); return r end"; }
 with_commit 'a commit index that falls' 'now() < 3 and 48 or 44'
 plays 1 'monotone: commit index fell: m[123] reported 44 after 48' 'sleep(4)'
