@@ -47,7 +47,7 @@ static const struct {
     const char *name;
     const char *command;
     const char *path;       /* May be NULL. */
-    const char *night_name; /* Of its campaign at night, and of its memory; may be NULL. */
+    const char *night_name; /* The name of the nightly campaign and its memory; may be NULL. */
 } job_parts[JOB_PART_COUNT] = {
     [JOB_SCENARIOS] = {"scenarios", "run", "scenarios", "nightly"},
     [JOB_REGRESSIONS] = {"regressions", "run", "regressions", NULL},
@@ -62,7 +62,7 @@ struct job {
     const char *without;
     bool is_night;
     uint64_t night;
-    const char *command;  /* Of a job with one campaign; else NULL. */
+    const char *command;  /* NULL unless the job has a single campaign. */
     struct cmd_line line; /* The options for each campaign. */
 };
 

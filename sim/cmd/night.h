@@ -11,7 +11,7 @@
 struct cmd_night {
     struct campaign_command options; /* Only those two. */
     struct campaign_remembered_list before;
-    size_t kept_count; /* Of the campaign's failed runs, so many are in the file already. */
+    size_t kept_count; /* The number of the campaign's failed runs that the file already has. */
 };
 
 /* Replaces the options by those of the command. */

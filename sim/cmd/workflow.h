@@ -20,7 +20,7 @@ enum { CMD_JOB_ARGUMENT_BYTES = 1024 };
 /* What a workflow tests. Each pointer may be NULL. */
 struct cmd_job {
     const char *server;     /* As above. A shipped one is fetched first. */
-    const char *packages;   /* Of Debian, to install first. */
+    const char *packages;   /* Debian packages to install first. */
     const char *build;      /* A shell command to run then. */
     bool needs_preparation; /* The project's own script may install packages. */
     bool omits_fuzzer;      /* A comment then says how to turn it on. */

@@ -11,7 +11,7 @@ struct driver_cached_boot {
     struct server *server;
     const char *question; /* As for driver_ask_further_boot. */
     uint32_t member_count;
-    bool is_learning; /* Its result is all that it has learned, and not only an answer. */
+    bool is_learning; /* The boot's result is all that it has learned, and not only an answer. */
 
     char key[SERVER_SHA256_TEXT]; /* Empty if the cache cannot be used. */
     uint32_t source_count;

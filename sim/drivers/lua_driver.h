@@ -102,7 +102,7 @@ struct driver_terms {
     raft_term logged; /* and of its lines. */
     raft_index commits[DRIVER_SOURCE_COUNT];
     raft_term settled;
-    uint32_t poll_count;            /* Those that count towards settling `latest`, */
+    uint32_t poll_count;            /* The polls that count towards settling `latest`, */
     uint64_t since_ns;              /* and when the first was. */
     uint64_t earlier_failed_writes; /* The disk's count when this incarnation began. */
     bool is_damage_excused;
@@ -137,7 +137,7 @@ struct driver_membership {
     uint64_t redirected; /* and the one that the last attempt named. */
     struct driver_terms terms;
     struct driver_listing listing;
-    bool is_established;  /* It has joined later, or the lists have had it as a founder. */
+    bool is_established;  /* The member has joined later, or `members` has listed it as a founder. */
     bool has_served;      /* Since it has entered its cluster. */
     bool was_interrupted; /* The scenario has ended it during its bootstrap, and it has not served since. */
     struct driver_refusal refused_read, refused_write; /* The last of its clients. */

@@ -32,7 +32,7 @@ local function run(name, subject)
   if result.status ~= 0 then return shapes.reply(500, result.stderr, false) end
 
   local reply = shapes.reply(200, result.stdout, true)
-  reply.kinds, reply.is_list = { "changed" }, true -- Its status has decided, whatever words it has.
+  reply.kinds, reply.is_list = { "changed" }, true -- The reply's status decides, whatever its text.
   return reply
 end
 

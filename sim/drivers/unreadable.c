@@ -26,7 +26,7 @@ enum { OPEN_OPERATIONS_MAX = 64, OPERATION_NAME_BYTES = 32 };
 
 struct open_operation {
     char name[OPERATION_NAME_BYTES];
-    uint64_t key; /* Its hash. */
+    uint64_t key; /* The key's hash. */
     uint64_t time_ns;
     char *advice; /* Owned; NULL in a free slot. */
     bool is_closed;
@@ -35,7 +35,7 @@ struct open_operation {
 struct driver_unreadable {
     struct open_operation open[OPEN_OPERATIONS_MAX];
     struct open_operation last[SIM_MEMBERS_MAX + 1][2]; /* By member and by whether it is a read. */
-    uint64_t success_ns, success_key;                   /* Of the latest operation that succeeded. */
+    uint64_t success_ns, success_key;                   /* The latest operation that succeeded. */
 };
 
 static void replace_operation(struct open_operation *slot, struct open_operation operation,

@@ -82,7 +82,7 @@ struct sim_hooks {
     struct sim_listed_voters (*listed_voters)(struct sim_world *world, sim_machine_number member);
     bool has_leader_reads; /* In the first boot, each follower refused a read or redirected it. */
     bool has_leave;
-    uint32_t fixed_ttl_s; /* Of every lease, if a grant cannot ask for one; else 0. */
+    uint32_t fixed_ttl_s; /* Every lease's TTL, if a grant cannot ask for one; else 0. */
     /* NULL unless the driver has `members`. Returns the running founders that its lists have not had yet, as bits. */
     uint64_t (*awaited_founders)(struct sim_world *world);
 };

@@ -219,7 +219,7 @@ struct campaign_tally {
     bool is_first_boot; /* As in its unit. */
     struct campaign_reasons *reasons; /* Why it has not simply held; NULL until the tally is closed. */
     struct campaign_samples *samples; /* NULL unless it has remembered runs; see night/samples.h. */
-    uint64_t lowest_seed, highest_seed; /* Of its runs. */
+    uint64_t lowest_seed, highest_seed; /* The range of the tallied runs. */
     uint64_t *unsettled_runs;           /* All that a night must remember, however many they are. */
     size_t unsettled_count;
 };
