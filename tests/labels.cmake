@@ -27,7 +27,7 @@ faultline_label(sim/campaign "ending_(conclusion|expect|inputs)" exhaust_parsers
 faultline_label(sim/check "check_.*" "quorums_.*" "clients_(inheritance|leases|others_checks|retention|rewrites|services|stalls)" "models_(cli|stores)" "txn_.*"
     history_fuzz input_fields input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cluster "cluster_(bootstrap|broken|damage|evidence|logs|remedies)")
-faultline_label(sim/cmd cli help commands_help_topics "input_.*" bundle campaign_defaults commands_options commands_parser campaign_guesses results results_last suites_command results_outputs sweep trace server_commands)
+faultline_label(sim/cmd cli help "commands_help_.*" "input_.*" bundle campaign_defaults commands_options commands_parser campaign_guesses results results_last suites_command results_outputs sweep trace server_commands)
 faultline_label(sim/compat installed released released_inputs)
 faultline_label(sim/deployment "compose_(containers|differential|environment|files|forms|fuzz|public|specification)"
     "kubernetes_reader.*")

@@ -125,6 +125,7 @@ int cmd_help(struct cmd_line *line)
         return cmd_help_print_section(page, anchor + 1);
     }
     if (page && line->word_count == 1) {
+        cmd_help_name_functions(topic);
         puts(page);
         return CMD_HELD;
     }

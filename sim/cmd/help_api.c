@@ -159,3 +159,17 @@ int cmd_help_print_api_entry(const char *name)
     (void)fputs("\nthe functions of drivers: faultline help driver-reference#functions\n", stderr);
     return CMD_WRONG;
 }
+
+void cmd_help_name_functions(const char *name)
+{
+    uint32_t count = 0;
+    const struct script_api_line *calls = script_api(&count);
+    const char *heading = "functions:\n";
+    for (const struct script_api_line *call = calls; call < calls + count; call++) {
+        if (strcmp(call->name, name) == 0) {
+            fprintf(stderr, "%s  %s\n", heading, call->written);
+            sim_console_print(stderr, 6, "      %s", call->text);
+            heading = "";
+        }
+    }
+}

@@ -15,6 +15,7 @@
 #include <string.h>
 
 enum entry_kind { ENTRY_FUNCTION, ENTRY_OPTION, ENTRY_SECTION };
+enum exactness { NOT_NAMED, NAMED, NAMED_WITH_RECEIVER };
 enum { RESULTS_MAX = 6, OPTIONS_MAX = 3, LABEL_BYTES = 320, WORD_BYTES = 64 };
 
 static const double synonym_weight = 0.4;
@@ -22,7 +23,7 @@ static const double overview_weight = 0.4;
 
 static const char schema[] =
     "CREATE VIRTUAL TABLE entry USING fts5(title, body, kind UNINDEXED, label UNINDEXED, detail UNINDEXED,"
-    " weight UNINDEXED, tokenize = porter);"
+    " weight UNINDEXED, exactness UNINDEXED, tokenize = porter);"
     "CREATE VIRTUAL TABLE synonym USING fts5(words, tokenize = porter);"
     "CREATE TABLE hit(entry, word, score)";
 
@@ -31,6 +32,7 @@ struct entry {
     const char *label, *detail; /* The printed text. */
     enum entry_kind kind;
     double weight;
+    enum exactness exactness;
 };
 
 /* The schema has been created, so a statement can only fail for lack of memory. */
@@ -49,34 +51,66 @@ static void execute(sqlite3_stmt *take_statement)
     (void)sqlite3_finalize(take_statement);
 }
 
+static bool is_word_byte(char byte)
+{
+    return isalnum((unsigned char)byte) || byte == '_' || byte == '-';
+}
+
 /* --- the index --- */
 
 static void add_entry(sqlite3 *index, struct entry entry)
 {
-    sqlite3_stmt *insert = prepare(index, "INSERT INTO entry VALUES (?, ?, ?, ?, ?, ?)");
+    sqlite3_stmt *insert = prepare(index, "INSERT INTO entry VALUES (?, ?, ?, ?, ?, ?, ?)");
     (void)sqlite3_bind_text(insert, 1, entry.title, -1, SQLITE_STATIC);
     (void)sqlite3_bind_text(insert, 2, entry.body, -1, SQLITE_STATIC);
     (void)sqlite3_bind_int(insert, 3, (int)entry.kind);
     (void)sqlite3_bind_text(insert, 4, entry.label, -1, SQLITE_STATIC);
     (void)sqlite3_bind_text(insert, 5, entry.detail, -1, SQLITE_STATIC);
     (void)sqlite3_bind_double(insert, 6, entry.weight);
+    (void)sqlite3_bind_int(insert, 7, (int)entry.exactness);
     execute(insert);
 }
 
-static void add_api(sqlite3 *index)
+/* `topic` is as the user has typed it, such as "isolate", "c:isolate(m)" or "leader:crash". It may be NULL. */
+static enum exactness exactness_of(const struct script_api_line *line, const char *topic)
+{
+    if (!topic) {
+        return NOT_NAMED;
+    }
+
+    size_t size = strcspn(topic, " ({");
+    size_t name_at = size;
+    while (name_at > 0 && topic[name_at - 1] != ':' && topic[name_at - 1] != '.') {
+        name_at--;
+    }
+    size_t name_size = size - name_at;
+    if (strlen(line->name) != name_size || strncmp(line->name, topic + name_at, name_size) != 0) {
+        return NOT_NAMED;
+    }
+
+    bool is_written_so = strncmp(line->written, topic, size) == 0 && !is_word_byte(line->written[size]) &&
+                         line->written[size] != ':' && line->written[size] != '.';
+    if (is_written_so) {
+        return NAMED_WITH_RECEIVER;
+    }
+    return NAMED;
+}
+
+static void add_api(sqlite3 *index, const char *topic)
 {
     uint32_t count = 0;
     const struct script_api_line *lines = script_api(&count);
     for (const struct script_api_line *line = lines; line < lines + count; line++) {
-        add_entry(index,
-                  (struct entry){line->written, line->text, line->written, line->text, ENTRY_FUNCTION, 1});
+        add_entry(index, (struct entry){line->written, line->text, line->written, line->text, ENTRY_FUNCTION,
+                                        1, exactness_of(line, topic)});
     }
 
     lines = script_api_options(&count);
     for (const struct script_api_line *line = lines; line < lines + count; line++) {
         char label[LABEL_BYTES];
         (void)snprintf(label, sizeof label, "%s { %s }", line->of, line->written);
-        add_entry(index, (struct entry){line->name, line->text, label, line->text, ENTRY_OPTION, 1});
+        add_entry(index, (struct entry){line->name, line->text, label, line->text, ENTRY_OPTION, 1,
+                                        exactness_of(line, topic)});
     }
 }
 
@@ -134,10 +168,10 @@ static void add_synonyms(sqlite3 *index)
     cmd_page_release(&list);
 }
 
-static void fill(sqlite3 *index)
+static void fill(sqlite3 *index, const char *topic)
 {
     (void)sqlite3_exec(index, "BEGIN", NULL, NULL, NULL);
-    add_api(index);
+    add_api(index, topic);
     (void)cmd_pages_visit(add_page, index);
     add_synonyms(index);
     (void)sqlite3_exec(index, "COMMIT", NULL, NULL, NULL);
@@ -178,11 +212,6 @@ static void search_word(sqlite3 *index, const char *word, int number)
     }
 }
 
-static bool is_word_byte(char byte)
-{
-    return isalnum((unsigned char)byte) || byte == '_' || byte == '-';
-}
-
 static void search_all(sqlite3 *index, const struct cmd_line *line)
 {
     int word_count = 0;
@@ -207,15 +236,16 @@ static void search_all(sqlite3 *index, const struct cmd_line *line)
     }
 }
 
-/* An entry with more of the words ranks higher. BM25 gives nearly 0 to a word such as "the", which thus does not count.
+/* An exact name comes first. Then an entry with more of the words ranks higher. BM25 gives nearly 0 to a word such as "the", which thus does not count.
  * Returns how many were printed. */
 static int print_best(sqlite3 *index, enum entry_kind kind, int limit, const char *heading)
 {
     sqlite3_stmt *rows =
-        prepare(index, "SELECT label, detail FROM entry JOIN (SELECT entry AS id, sum(best) * max(1, "
+        prepare(index, "SELECT label, detail FROM entry LEFT JOIN (SELECT entry AS id, sum(best) * max(1, "
                        "sum(best > 0.1)) AS total FROM"
                        " (SELECT entry, max(score) AS best FROM hit GROUP BY entry, word) GROUP BY entry)"
-                       " ON id = entry.rowid WHERE kind = ? ORDER BY total DESC, id LIMIT ?");
+                       " ON id = entry.rowid WHERE kind = ? AND (id IS NOT NULL OR exactness > 0)"
+                       " ORDER BY exactness DESC, total DESC, entry.rowid LIMIT ?");
     (void)sqlite3_bind_int(rows, 1, (int)kind);
     (void)sqlite3_bind_int(rows, 2, limit);
 
@@ -244,7 +274,7 @@ int cmd_help_search(const struct cmd_line *line)
         return CMD_WRONG;
     }
 
-    fill(index);
+    fill(index, line->word_count == 1 ? line->words[0] : NULL);
     search_all(index, line);
     int count = print_best(index, ENTRY_FUNCTION, RESULTS_MAX, "functions:");
     count += print_best(index, ENTRY_OPTION, OPTIONS_MAX, "options:");

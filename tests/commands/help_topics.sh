@@ -51,7 +51,7 @@ while read -r section; do gives 0 '^#' help "$section"; done <sections
 gives 0 '^  c:partition' help partitions
 gives 0 '^  c:isolate' help isol
 gives 0 '^  m:crash' help kill
-gives 0 'help getting-started#set-up-your-editor$' help editor completion
+gives 0 'help five-failures#set-up-your-editor$' help editor completion
 gives 0 'lease' help '"lease* OR (' NEAR
 gives 2 'found xyzzy, expected a command, a page, or a word' help xyzzy
 gives 2 'expected a page' help 'no-such-page#lease'

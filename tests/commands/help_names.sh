@@ -1,0 +1,32 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# help_names.sh PROGRAM: `help` finds every function by its name.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd -P)
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+requires python3
+ln -s "$root/scenarios" .
+
+test_case "an exact name comes first, with or without its receiver"
+python3 - "$faultline" <<'END' >out || fail "another function comes first"
+import re, subprocess, sys
+def help_text(*words):
+    return subprocess.run([sys.argv[1], "help", *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
+def first_function(topic):
+    return re.match(r"functions:\n  ([\w:.]+)", help_text(topic))[1]
+written = set(re.findall(r"^  ([a-z][\w:.]*)", help_text("api").partition("\noptions of")[0], re.M))
+assert len(written) > 200
+for name in sorted(written):
+    assert first_function(name) == name, name
+for name in sorted({re.split("[:.]", name)[-1] for name in written} - written):
+    assert re.split("[:.]", first_function(name))[-1] == name, name
+END
+
+test_case "the names of other tools find the functions"
+gives 0 '^  m:stop' help sigterm
+gives 0 '^  c:partition' help iptables
+
+test_case "a function's name that is also a page's leaves the path alone on standard output"
+is "the page" "$root/scenarios/manual/client.md" "$(realpath "$("$faultline" help client 2>/dev/null)")"
+finish
