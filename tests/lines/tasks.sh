@@ -46,14 +46,12 @@ strictly 1 'expected a true condition' 'spawn({ background = true }, function() 
 strictly 2 'did you mean "background"' 'spawn({ backgrond = true }, function() end)'
 gives 1 '^> *122.*expect(cli:get' run late-task.lua --seed 1
 
-test_case "a loop without a way out is named within a minute"
-gives 3 'run has returned, but the task of line 7 .*no way out.*background = true' run renewer.lua --seed 1
-for loop in 'while true do sleep(1) end' 'repeat sleep(1) until false' 'for _ = 1, math.huge do sleep(1) end' \
-    'local stop = false while not stop do sleep(1) end' 'while true do for _ = 1, 2 do sleep(1) break end end' \
-    'while true do pcall(sleep, 1) end'; do
-    strictly 3 'no way out' "spawn(function() $loop end)"
-    gives 3 'no way out' replay case.lua --seed 1 --until 63s
-done
+test_case "a loop without a way out is named at the time limit"
+gives 3 'run has returned, but the task of line 7 had not ended at the time limit.*background = true' run renewer.lua --seed 1
+
+test_case "a later callback may cancel such a loop"
+strictly 0 '1 held' 'local t = spawn(function() local cli = c:client() while true do cli:put("k", "v") sleep(1) end end)
+    when(function(m) return m.commit > 90 end, function() t:cancel() end)'
 
 test_case "a loop with a way out may take its time"
 for loop in 'while true do sleep(1) if now() > 90 then break end end' \
@@ -75,7 +73,7 @@ runs 1 'exceeded the time limit of 2min; still waiting: watch:next at line 1$' \
 
 test_case "the prompt judges tasks as a scenario does"
 echo 'spawn(function() while true do sleep(1) end end)' >typed
-gives 3 'run has returned.*no way out' replay -i <typed
+gives 3 'run has returned.*had not ended' replay -i <typed
 echo 'spawn({ background = true }, function() while true do sleep(1) end end) spawn(function() sleep(90) end)' >typed
 gives 0 '^held' replay -i <typed
 finish

@@ -5,7 +5,6 @@
 #include "sim/script/lines/log.h"
 #include "sim/script/prompt/session.h"
 #include "sim/script/regression/regression.h"
-#include "sim/script/run/endless_tasks.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/progress.h"
 #include "sim/script/run/shared_boot.h"
@@ -22,6 +21,7 @@
 #include "sim/world/ending/recovery/recovery.h"
 #include "sim/world/steps/steps.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 /* A trial of --exhaust makes the script wait while a machine is down. The script's own calls can reach a step too. */
@@ -117,6 +117,25 @@ static void announce_step(struct script_run *run)
     }
 }
 
+/* Ends the run as not judged. `why` follows the words "run has returned, but the task". */
+static void give_up_on_tasks(const struct script_run *run, const char *why, struct script_stop *stop)
+{
+    assert(script_tasks_outlive_run(run));
+    const struct script_task *task = run->tasks;
+    while (task->next && (task->is_background || task->is_supervisor)) {
+        task = task->next;
+    }
+
+    char reason[SCRIPT_WAITING_BYTES];
+    char waiting[SCRIPT_WAITING_BYTES];
+    (void)snprintf(reason, sizeof reason, "run has returned, but the task of line %u %.200s",
+                   (unsigned)task->place.line, why);
+    script_waiting_describe(run, reason, waiting);
+    stop->cause = SCRIPT_UNJUDGED;
+    (void)snprintf(stop->text, sizeof stop->text,
+                   "%s. To end a task with run, use spawn({ background = true }, fn)", waiting);
+}
+
 /* The time is up, or no event is pending. Returns true if the run continues without its script. */
 static bool handle_hang(struct script_run *run, bool has_stepped, struct script_stop *stop)
 {
@@ -134,7 +153,7 @@ static bool handle_hang(struct script_run *run, bool has_stepped, struct script_
     script_text_duration(sim_ending_limit_ns(run->world), limit);
     if (script_tasks_outlive_run(run) && !sim_ending_has_healed(run->world)) {
         (void)snprintf(why, sizeof why, "had not ended at the time limit of %s", limit);
-        script_tasks_give_up(run, has_stepped ? why : "waits, and no events are pending", stop);
+        give_up_on_tasks(run, has_stepped ? why : "waits, and no events are pending", stop);
         return false;
     }
 
@@ -187,7 +206,7 @@ void script_life_interrupt(const struct script_run *run, const char *why, struct
     if (script_tasks_outlive_run(run)) {
         char reason[SCRIPT_WAITING_BYTES];
         (void)snprintf(reason, sizeof reason, "had not ended when %s", why);
-        script_tasks_give_up(run, reason, stop);
+        give_up_on_tasks(run, reason, stop);
         return;
     }
 
@@ -217,10 +236,6 @@ void script_life_run(struct script_run *run, struct script_stop *stop)
         }
         if (script_interruption()) {
             script_life_interrupt(run, script_interruption(), stop);
-            return;
-        }
-        if (script_tasks_are_endless(run)) {
-            script_tasks_give_up(run, "is in a loop that has no way out", stop);
             return;
         }
         if (!step(run, stop)) {

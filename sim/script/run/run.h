@@ -134,9 +134,7 @@ struct script_run {
     uint32_t demanded_states;                    /* By c:demand: a bit for each enum script_reached. */
     bool has_read_unknown;                       /* The script has read a load's `unknown`. */
     bool has_read_failed_beside_unknown;         /* The load had unknown outcomes then. */
-    bool has_returned;                           /* Its `run` function has, at `returned_ns`. */
-    uint64_t returned_ns;
-    uint64_t loops_seen_ns; /* See endless_tasks.c. */
+    bool has_returned;                           /* The `run` function has returned. */
     struct script_task *cancelled;
     struct script_false_result *false_results; /* See handle.c. */
     struct script_place unfinished_poll;       /* The first `eventually` of a background task that has ended in it. */

@@ -175,7 +175,6 @@ static void follow_end_of(struct script_run *run, uint64_t number)
 void script_tasks_note_return(struct script_run *run)
 {
     run->has_returned = true;
-    run->returned_ns = sim_world_now(run->world);
     cancel_background(run);
 }
 
@@ -621,4 +620,9 @@ void script_tasks_release(struct script_run *run)
     drop_answers(run->tasks);
     drop_answers(run->abandoned);
     drop_answers(run->cancelled);
+}
+
+bool script_tasks_outlive_run(const struct script_run *run)
+{
+    return run->has_returned && run->tasks;
 }

@@ -24,5 +24,7 @@ bool script_tasks_accept_unread(const struct script_run *run, struct script_stop
 /* Records `why`, and where each task still waits, as a violation. */
 void script_tasks_report_hang(struct script_run *run, const char *why);
 void script_tasks_release(struct script_run *run);
+/* Whether `run` has returned, and only its other tasks delay the final checks. */
+bool script_tasks_outlive_run(const struct script_run *run);
 
 #endif
