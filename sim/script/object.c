@@ -92,6 +92,12 @@ _Noreturn void script_class_refuse(lua_State *lua, const struct script_class *cl
     if (strcmp(name, "keep_alive") == 0 && class == &script_lease_class) {
         elsewhere = "lease:auto(true), which keeps renewing, or lease:keepalive(), which renews once";
     }
+    if (class == &script_client_class && (strcmp(name, "crash") == 0 || strcmp(name, "power_off") == 0)) {
+        elsewhere = "c:isolate(client), which silences the client as a crash would";
+    }
+    if (class == &script_member_class && strncmp(name, "copy", strlen("copy")) == 0) {
+        elsewhere = "m:image(), which copies the data directory for m:restart{image=}";
+    }
     if (elsewhere) {
         script_error(lua, "unknown field \"%.60s\" of %s %s, did you mean %s?", name, article, class->name,
                      elsewhere);

@@ -3,6 +3,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/reference.h"
 
+#include "sim/base/affixes.h"
+#include "sim/base/text.h"
 #include "sim/script/needs.h"
 #include "sim/script/script.h"
 
@@ -47,6 +49,47 @@ bool script_reference_is_table(const char *name)
         }
     }
     return false;
+}
+
+/* Returns the type of the options with that name, or NULL unless all have the same. */
+static const char *type_of_option(const char *name)
+{
+    const char *type = NULL;
+    uint32_t count = 0;
+    const struct script_api_line *lines = script_api_options(&count);
+    for (const struct script_api_line *line = lines; line < lines + count; line++) {
+        if (strcmp(line->name, name) != 0) {
+            continue;
+        }
+        if (type && strcmp(type, line->type) != 0) {
+            return NULL;
+        }
+        type = line->type;
+    }
+    return type;
+}
+
+void script_reference_describe_table(const char *name, char *out, size_t size)
+{
+    enum { FIELDS_MAX = 12 };
+    const char *type = type_of_option(name);
+    uint32_t field_count = 0;
+    (void)snprintf(out, size, "a table");
+
+    uint32_t count = 0;
+    const struct script_api_line *lines = script_api_options(&count);
+    for (const struct script_api_line *line = lines; type && line < lines + count; line++) {
+        const char *rest = sim_after_prefix(type, line->of);
+        if (rest && strcmp(rest, "_options") == 0) {
+            sim_text_append(out, size, "%s%s=", field_count++ == 0 ? ": {" : ", ", line->name);
+        }
+    }
+
+    if (field_count > FIELDS_MAX) {
+        (void)snprintf(out, size, "a table, whose fields faultline help api lists");
+    } else if (field_count > 0) {
+        sim_text_append(out, size, "}");
+    }
 }
 
 /* "member", for a call of "a member m". Global functions have no class. */

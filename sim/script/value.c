@@ -3,8 +3,10 @@
 
 #include "sim/base/nearest.h"
 #include "sim/base/private_values.h"
+#include "sim/base/text.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/dist.h"
+#include "sim/script/reference.h"
 #include "sim/script/text.h"
 
 #include <assert.h>
@@ -127,6 +129,17 @@ static void read_ns(lua_State *lua, int index, const struct script_path *path, c
     *out = (uint64_t)ns;
 }
 
+static void describe_bytes(const struct script_key *key, char *out, size_t size)
+{
+    (void)snprintf(out, size, "a number of bytes, such as 64*KiB");
+    if (key->min > 0) {
+        sim_text_append(out, size, ", at least %llu", (unsigned long long)key->min);
+    }
+    if (key->max > 0) {
+        sim_text_append(out, size, ", at most %llu", (unsigned long long)key->max);
+    }
+}
+
 static uint64_t read_whole(lua_State *lua, int index, const struct script_path *path,
                            const struct script_key *key, uint64_t type_max)
 {
@@ -145,6 +158,9 @@ static uint64_t read_whole(lua_State *lua, int index, const struct script_path *
         char expected[128];
         (void)snprintf(expected, sizeof expected, "an integer from %llu to %llu",
                        (unsigned long long)key->min, (unsigned long long)max);
+        if (key->type == SCRIPT_BYTES) {
+            describe_bytes(key, expected, sizeof expected);
+        }
         refuse(lua, index, path, expected);
     }
     return (uint64_t)value;
@@ -313,7 +329,11 @@ void script_read_value(lua_State *lua, int index, const struct script_path *path
         check_type(lua, index, path, LUA_TFUNCTION, "a function");
         break;
     case SCRIPT_TABLE:
-        check_type(lua, index, path, LUA_TTABLE, "a table");
+        if (!lua_istable(lua, index)) {
+            char expected[200];
+            script_reference_describe_table(key->name, expected, sizeof expected);
+            refuse(lua, index, path, expected);
+        }
         break;
     case SCRIPT_ANY:
         break;
