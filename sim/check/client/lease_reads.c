@@ -1,3 +1,24 @@
+/* Decides when Faultline itself reads a lease's keys. The rules in lease_expiry.c need replies, and a script that never
+ * looks at a key would otherwise leave its lease unchecked. This file only sends reads; it reports no finding.
+ *
+ * A lease may end anywhere between two times, so two kinds of read matter:
+ *
+ *     last renewal          earliest end            latest end
+ *     --|-------------------------r-|---r--r----r--------|r-------> time
+ *              the key must exist   | it may be gone     | it must be gone
+ *
+ * - One read is sent shortly before the earliest end. The lead is three times the latency of the last read, since only a
+ *   reply that arrives before that end can prove an early expiry.
+ * - From the time at which a sound server has deleted the keys, reads follow with pauses that double, until the key is
+ *   gone or a read has been answered after the latest end.
+ * - A key that a put has detached from its lease is read once after that lease has ended, and must still exist.
+ * - A fault postpones the latest end until the cluster serves again. An idle cluster shows that only by a reply, so one
+ *   read is sent every SERVICE_LOOK_NS until then.
+ *
+ * The reads add load, so a token bucket limits them to one per READ_COST_NS, in bursts of 32.
+ *
+ * Limits: beyond that budget, the reads cover only a sample of the leases. Of a lease's keys, they cover the first few
+ * and the newest. A lease without keys is not read, and an expiry that is early by less than the lead can be missed. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/lease_reads.h"
 
