@@ -85,14 +85,22 @@ static void read_verdicts(const char *folder)
     }
 }
 
+static void read_histories(const char *folder)
+{
+    char path[PATH_SIZE];
+    (void)snprintf(path, sizeof path, "%.900s/histories", folder);
+    read_verdicts(folder);
+    expect_all(path, "-ok.txt", CHECK_MODEL_KV, 0);
+    expect_all(path, "-bad.txt", CHECK_MODEL_KV, 1);
+}
+
 int main(int argc, char **argv)
 {
     const char *folder = argc > 1 ? argv[1] : ".";
     char path[PATH_SIZE];
-    (void)snprintf(path, sizeof path, "%s/histories", folder);
-    read_verdicts(folder);
-    expect_all(path, "-ok.txt", CHECK_MODEL_KV, 0);
-    expect_all(path, "-bad.txt", CHECK_MODEL_KV, 1);
+    read_histories(folder);
+    (void)snprintf(path, sizeof path, "%s/outside", folder);
+    read_histories(path);
     (void)snprintf(path, sizeof path, "%s/histories/knossos/good", folder);
     expect_all(path, "", CHECK_MODEL_CAS_REGISTER, 0);
     (void)snprintf(path, sizeof path, "%s/histories/knossos/bad", folder);
