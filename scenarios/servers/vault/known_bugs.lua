@@ -1,0 +1,1 @@
+../hashicorp/known_bugs.lua
