@@ -124,7 +124,7 @@ faultline_test_program(raft_random core SOURCES core/raft/cluster_host.c core/ra
 # etcd's own Raft scripts, when they have been put there; they are not ours to keep.
 faultline_test_program(raft_conformance core SOURCES conformance/changer.c conformance/cluster.c
     conformance/interact.c conformance/main.c conformance/quorum.c conformance/script.c conformance/store.c
-    ARGUMENTS ${test_data}/conformance)
+    ARGUMENTS ${test_data}/conformance ${test_data}/outside/conformance)
 set_property(TARGET raft_conformance PROPERTY LINK_LIBRARIES faultline_flags faultline_core) # The test has names of sim/script.
 faultline_test(core wal SOURCES log_twin.c model_disk.c test_crash.c test_create.c test_damage.c test_failure.c test_snapshot.c
     test_wal.c)
@@ -284,6 +284,7 @@ foreach(page ${pages})
     faultline_test_script(manual_${name} "scenarios/manual;scenarios/manual/${name}.md;unsanitized" readme.sh ${PROJECT_SOURCE_DIR}
         $<TARGET_FILE:faultline> ${page})
 endforeach()
+faultline_test_script(manual_opening "scenarios/manual;unsanitized" readme.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline> --opening)
 faultline_test_script(layering "core;layering" layering.sh ${PROJECT_SOURCE_DIR})
 faultline_test_script(installed "core;layering" install/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
 faultline_test_script(cores_adapters "sim;script" cores/adapters.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)

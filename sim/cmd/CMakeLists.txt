@@ -39,6 +39,7 @@ target_sources(faultline PRIVATE
     init.c
     init_description.c
     init_examples.c
+    init_offers.c
     inspect.c
     job.c
     last.c

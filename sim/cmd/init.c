@@ -4,6 +4,7 @@
 #include "sim/base/text.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cluster_files.h"
@@ -11,6 +12,7 @@
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/init_description.h"
 #include "sim/cmd/init_examples.h"
+#include "sim/cmd/init_offers.h"
 #include "sim/cmd/workflow.h"
 #include "sim/drivers/drivers.h"
 #include "sim/etcd/release.h"
@@ -43,8 +45,9 @@ struct init {
     struct campaign_plan_options cluster; /* Only the files of --cluster. */
     bool is_maelstrom;                    /* `server` is then a driver that init writes. */
     bool has_job;
-    bool keeps_files; /* Existing files stay, and the others are written. Otherwise one is an error. */
+    bool keeps_files; /* Existing files stay, and the others are written. Otherwise only an example's identical files do. */
     struct cmd_example_files files; /* To write. */
+    size_t essential_count;         /* The first files are the example itself. The others serve an editor. */
 };
 
 static bool set_ci(void *target, const char *value)
@@ -204,7 +207,7 @@ static bool exists(const char *folder, const char *name)
     return access(path, F_OK) == 0;
 }
 
-static void print_kept(const char *folder, const struct cmd_example_file *file)
+static bool is_identical(const char *folder, const struct cmd_example_file *file)
 {
     char path[PATH_BYTES_MAX];
     (void)snprintf(path, sizeof path, "%s/%s", folder, file->path);
@@ -216,9 +219,13 @@ static void print_kept(const char *folder, const struct cmd_example_file *file)
         (void)fclose(in);
     }
     free(bytes);
+    return is_same;
+}
 
-    printf("kept %s, which already exists%s\n", path,
-           is_same ? "" : " and differs; to renew it, move it away and run init again");
+static void print_kept(const char *folder, const struct cmd_example_file *file)
+{
+    printf("kept %s/%s, which already exists%s\n", folder, file->path,
+           is_identical(folder, file) ? "" : " and differs; to renew it, move it away and run init again");
 }
 
 /* Whether a line of the file is this folder, with or without slashes around it. */
@@ -275,9 +282,12 @@ static bool write_files(const struct init *init)
                     PATH_BYTES_MAX);
             return false;
         }
-        if (exists(init->folder, file->path) && !init->keeps_files) {
-            fprintf(stderr, "faultline init: %s/%s already exists; nothing was written\n", init->folder,
-                    file->path);
+        bool is_essential = (size_t)(file - init->files.items) < init->essential_count;
+        bool may_stay = init->keeps_files || (init->example && (!is_essential || is_identical(init->folder, file)));
+        if (exists(init->folder, file->path) && !may_stay) {
+            fprintf(stderr,
+                    "faultline init: %s/%s already exists; nothing was written. Move it away, or name another folder\n",
+                    init->folder, file->path);
             return false;
         }
     }
@@ -334,6 +344,12 @@ static void add_editor_files(struct init *init)
     add_text(init, "faultline.d.lua", campaign_text_close(&text));
 }
 
+/* The built-in core and etcd offer all that the examples ask for. */
+static bool offers_everything(const struct init *init)
+{
+    return !init->server || strcmp(init->server, "etcd") == 0 || etcd_is_release(init->server);
+}
+
 static bool begin_example(struct init *init)
 {
     const struct cmd_example *example = init->example;
@@ -346,6 +362,10 @@ static bool begin_example(struct init *init)
         return false;
     }
     size_t own_count = init->files.count;
+    init->essential_count = own_count;
+    for (size_t i = 0; example->has_scenarios && offers_everything(init) && i < own_count; i++) {
+        cmd_example_remove_offers(&init->files.items[i]);
+    }
     if (example->has_scenarios) {
         add_editor_files(init);
     }
@@ -367,7 +387,7 @@ static bool begin_example(struct init *init)
     if (init->has_ci) {
         printf("%s: runs it in CI%s\n", workflow_path(init), url_reminder());
     }
-    print_download(example->server);
+    print_download(init->server ? init->server : example->server);
 
     if (!example->arguments) {
         print_next();
@@ -382,6 +402,10 @@ static bool begin_example(struct init *init)
         campaign_program_name_absolutely();
     }
     cmd_example_print_command(stdout, example, campaign_program_word());
+    if (init->server) {
+        fputs(" --server ", stdout);
+        campaign_print_quoted(stdout, init->server);
+    }
     putchar('\n');
     return true;
 }
@@ -546,6 +570,9 @@ static bool begin_project(struct init *init)
     struct campaign_text_stream text;
     add_embedded(init, "scenarios/first.lua",
                  init->server ? "init/server.lua" : "scenarios/examples/01-first.lua");
+    if (offers_everything(init)) {
+        cmd_example_remove_offers(&init->files.items[0]);
+    }
     add_editor_files(init);
     if (init->is_maelstrom) {
         add_text(init, init->server,
@@ -591,7 +618,9 @@ static bool begin(struct init *init)
             "faultline init: expected --core without another system, and --core-options only beside it\n");
         return false;
     }
-    if (init->example && has_target) {
+    bool is_example_for_server = init->example && init->example->has_scenarios && !init->deployment &&
+                                 !init->cluster.cluster && !init->has_ci;
+    if (init->example && has_target && !is_example_for_server) {
         fprintf(stderr, "faultline init: found --example and a system of your own, expected one of them\n");
         return false;
     }

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Run the examples of the manual, or of the named pages: manual.py PROGRAM [PAGE... | --tutorials]
+"""Run the examples of the manual, or of the named pages: manual.py PROGRAM [PAGE... | --tutorials | --opening]
 
 Each page runs top to bottom in its own temporary directory, which has a copy of scenarios/
 without the build scripts. PROGRAM is both `faultline` and `build/faultline` there. A tutorial
 starts in an empty directory instead, with an installation on PATH: the one that PROGRAM belongs
-to, such as an unpacked archive, or else a new one of its build folder.
+to, such as an unpacked archive, or else a new one of its build folder. The opening pages, which the index numbers,
+share one such directory, in their order. A page with the comment <!-- empty folder --> starts as a tutorial does.
 The README starts as its reader does after the build: in a new home folder, and with neither Faultline nor
 an unpacked etcd on PATH. A block's `export PATH=` lasts for the later blocks.
 The words after a code block's opening fence say what to do with it:
@@ -69,6 +70,10 @@ def list_tutorials(index: Path) -> list[Path]:
     return [MANUAL / name for name in re.findall(r"^(?:\d+\.|\|).*?\]\(([a-z-]+\.md)\)", text, re.M)]
 
 
+def list_opening_pages(index: Path) -> list[Path]:
+    return [MANUAL / name for name in re.findall(r"^\d+\. .*?\]\(([a-z-]+\.md)\)", index.read_text(encoding="utf-8"), re.M)]
+
+
 def check_listing(page: Path, index: Path) -> list[str]:
     if page.parent != MANUAL or page == index:
         return []
@@ -111,6 +116,7 @@ class Session:
 
     def __init__(self, program_folder: Path, work: Path) -> None:
         self.work = work
+        self.earlier_files = {str(path.relative_to(work)) for path in work.rglob("*")}
         self.output: str | None = None
         self.executed = self.skipped = 0
         folders = [program_folder, *sorted(ROOT.glob("build/servers/*/usr/bin")), os.environ["PATH"]]
@@ -177,6 +183,9 @@ class Session:
             if self.output is not None:
                 check_excerpt(body, self.output, options["excerpt"] == "loose")
         elif "file" in options:
+            if options["file"] in self.earlier_files:
+                raise Failure(f"this block overwrites {options['file']}, which an earlier page has made")
+            (self.work / options["file"]).parent.mkdir(exist_ok=True)
             (self.work / options["file"]).write_text(body, encoding="utf-8")
         elif language in ("sh", "lua") or "run" in options:
             self.output = None
@@ -220,13 +229,17 @@ def main() -> int:
     program, arguments = Path(sys.argv[1]).resolve(), sys.argv[2:]
     index, errors = MANUAL / "README.md", []
     tutorials = list_tutorials(index)
-    pages = tutorials if arguments == ["--tutorials"] else [Path(argument).resolve() for argument in arguments]
-    with tempfile.TemporaryDirectory() as shared:
-        for page in pages or sorted(MANUAL.glob("*.md")):
+    groups = {"--tutorials": tutorials, "--opening": list_opening_pages(index)}
+    pages = [page for argument in arguments for page in groups.get(argument, [Path(argument).resolve()])]
+    pages = pages or sorted(MANUAL.glob("*.md"))
+    opening_pages = [page for page in groups["--opening"] if page in pages]
+    with tempfile.TemporaryDirectory() as shared, tempfile.TemporaryDirectory() as opening_folder:
+        for page in [*opening_pages, *(page for page in pages if page not in opening_pages)]:
             errors += check_listing(page, index)
             with tempfile.TemporaryDirectory() as name:
-                work, prefix = Path(name), Path(shared) / "usr"
-                folder = install(program, prefix) if page in tutorials else imitate_source(program, work)
+                work, prefix = Path(opening_folder if page in opening_pages else name), Path(shared) / "usr"
+                starts_empty = page in tutorials or "<!-- empty folder -->" in page.read_text(encoding="utf-8")
+                folder = install(program, prefix) if starts_empty else imitate_source(program, work)
                 session = Session(folder, work)
                 if page == ROOT / "README.md":
                     session.start_as_newcomer(program)

@@ -117,7 +117,7 @@ table() {
     cd plain
     CC=$compiler sh "$root/tests/flaws/raft/prepare.sh"
     gives 0 '^not tested: replacing a dead member (needs add_member' run --brief --server driver.lua --seeds 1
-    gives 0 'follower.lua' init --example failures
+    gives 0 'follower.lua' init --example failures --server driver.lua
     gives 0 '4 held' run follower.lua leader.lua majority.lua partition.lua bootstrap.lua --server strict.lua --seeds 1
 }
 

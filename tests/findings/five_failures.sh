@@ -7,13 +7,34 @@ set -eu
 unset CI FAULTLINE_OUTPUT
 gives 0 'bootstrap.lua, follower.lua' init --example failures
 
+test_case "the examples ask what the target offers only for a driver, and run the same statements"
+cat ./*.lua >all.txt
+lacks 'if .*offers("' all.txt
+gives 0 'bootstrap.lua --server redis$' init portable --example failures --server redis
+has 'if offers("leases")' portable/leader.lua
+for name in follower leader majority partition bootstrap; do
+    gives 0 '^held' replay $name.lua --seed 1
+    events=$(grep -o '^held: .* events' out)
+    gives 0 "^$events" replay portable/$name.lua --seed 1
+done
+gives 0 'first.lua' init project --server etcd
+lacks offers project/scenarios/first.lua
+has '^    old:crash()$' project/scenarios/first.lua
+
+test_case "init keeps an identical example and an editor's files, and refuses to replace a changed example"
+echo '{}' >.luarc.json
+gives 0 '^kept ./leader.lua, which already exists$' init --example failures
+is "the editor's file" '{}' "$(cat .luarc.json)"
+echo '-- mine' >>portable/leader.lua
+gives 2 'leader.lua already exists; nothing was written' init portable --example failures --server redis
+
 test_case "a bootstrap without a wipe names the clusters"
 sed '/member:wipe/d' bootstrap.lua >unwiped.lua
 gives 1 '^why: no quorum, .* 1 of 3 voters is available' run unwiped.lua --seed 1
 has 'm1 has another cluster id than m2$'
 has 'm1 has another cluster id than m3$'
-has 'm2 was started with the token "typo" at line 4$'
-has 'm2 kept the cluster id in its data when it was started with the token "second" at line 12$'
+has 'm2 was started with the token "typo" at line 3$'
+has 'm2 kept the cluster id in its data when it was started with the token "second" at line 11$'
 
 test_case "one wrong token leaves a member out"
 sed 's/, \[3\] = { token = "other" }//' bootstrap.lua >typo.lua

@@ -9,7 +9,7 @@ scenario "a write survives a crash of the leader" {
     expect(cli:put("answer", "42"))
     sleep(1*s) -- Some servers replicate after they acknowledge.
 
-    if offers("crash") then old:crash() else c:isolate(old) end -- A server without a disk cannot restart.
+    if offers("crash") then old:crash() else c:isolate(old) end
     if offers("failover") and #c > 2 then c:await_leader { other_than = old, within = 60*s } end
     if offers("crash") then old:restart() else c:heal() end
     c:await_healthy()
