@@ -16,6 +16,7 @@ driver.claims = {
 driver.modes = { "bootstrap", "restore", "force" }
 driver.uses_token = true
 driver.stop_before_remove = true
+table.insert(driver.exits.disk_error, "WSREP: fsync() failed on")
 
 local STATE = "/data/db/grastate.dat"
 local MAY_JOIN = "/data/may-join"

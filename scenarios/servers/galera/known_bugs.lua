@@ -27,7 +27,8 @@ local function is_header_missing(run)
       end
     end
   end
-  return is_interrupted and last_words(run, "Bad magic header in tc log") ~= nil
+  local rejection = last_words(run, "Bad magic header in tc log") or last_words(run, "Can't init tc log")
+  return is_interrupted and rejection ~= nil
 end
 
 ---The member cannot open one of Galera's tables, whose file a power loss tore soon after a state transfer.
@@ -98,7 +99,24 @@ local function is_commit_unflushed(run)
   return true
 end
 
+---The member has more writes than the primary component, whose other members have died and lost unflushed commits.
+---@param run table
+---@return boolean
+local function is_ahead_of_primary(run)
+  local has_other_died = false
+  for _, event in ipairs(run.events) do
+    local is_death = event.kind == "crash" or event.kind == "power off"
+    if is_death and event.machine ~= run.finding.member then has_other_died = true end
+  end
+  return has_other_died and last_words(run, "Reversing history: %d+ %-> %d+") ~= nil
+end
+
 return {
+  {
+    id = "reversed-history", title = "A member aborts, by design, if a restored primary component lacks its last writes",
+    symptoms = { "assertion: *GCS core destructor failed*" },
+    cause = is_ahead_of_primary,
+  },
   {
     id = "MDEV-38974", title = "Commits that are not flushed are lost when all members fail at once",
     link = "https://jira.mariadb.org/browse/MDEV-38974", breaks = { "several.at-once" },
