@@ -125,7 +125,7 @@ end
 ---a search that has asked the others too, confirms a leader.
 ---@param scope driver.scope? of the member that has answered
 ---@param name string of the request
----@param outcome "accepted"|"refused"|"redirected"|"unknown"
+---@param outcome "accepted"|"refused"|"unlearned"|"redirected"|"unknown"
 ---@param is_probe? boolean
 function evidence.see_reply(scope, name, outcome, is_probe)
   if name == "put" and outcome == "accepted" then has_written = true end
@@ -141,6 +141,7 @@ function evidence.see_reply(scope, name, outcome, is_probe)
     end
   else
     scope.accepts, scope.is_rival, scope.sign = false, false, "refuses " .. REQUESTS[name]
+    if outcome == "unlearned" then scope.sign = "gives an unlearned reply to " .. REQUESTS[name] end
     scope.redirects = outcome == "redirected"
     if scope == leader then leader = nil end
   end
@@ -159,6 +160,7 @@ function evidence.outcome_of(task, is_ok, kind)
   if is_ok then return "accepted" end
   if task.reply and task.reply.is_redirect then return "redirected" end
   if kind == "timeout" then return "unknown" end
+  if task.reply and task.reply.is_unlearned then return "unlearned" end
   return "refused"
 end
 

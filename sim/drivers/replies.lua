@@ -159,6 +159,7 @@ end
 ---@param values table<string, any> those that clients have sent
 ---@return string
 function replies.note_unlearned(name, kind, reply, key, values)
+  reply.is_unlearned = true
   local match = find_closest(learned[kind], reply)
   local is_similar = match and match.distance > shapes.SAME and not match.has_defaults
   local form = is_similar and shapes.text(match.shape, match.numbers) or shapes.text_of_reply(reply, key, values)

@@ -25,6 +25,7 @@ local WITHIN_SLOTS_MAX, WITHIN_BYTES_MAX = 30, 65536 -- Lua's patterns have 32 c
 ---@field status? integer|string of HTTP or of gRPC
 ---@field text string JSON is in its canonical form
 ---@field is_json boolean
+---@field is_unlearned? boolean no learned or declared form fits it
 ---@field object? protobuf.object the message of gRPC that the text shows
 ---@field reread? fun(is_packed: protobuf.paths): protobuf.object that message, if these fields are lists of numbers
 ---@field is_retrieved? boolean it is what another member has at the target of a write's 303

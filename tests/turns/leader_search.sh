@@ -62,6 +62,12 @@ has 'm. leads term 2$'
 on 'silent scrambled' 1 'expected not has_fired' run case.lua
 has 'm.  *accepts a read$'
 
+test_case "a row does not call an unlearned reply a refusal"
+script 'c:isolate(a)
+local write = c:client { endpoints = a, timeout = 20 * E }:async("put", "k", "lost")
+sleep(6 * E) c:heal() write:await()'
+on 'silent scrambled' 0 'm.  *role  *gives an unlearned reply to a write$' replay case.lua --seed 1 -v
+
 test_case "an idle election shows two leaders in one term, with or without a declared pattern"
 [ -x /usr/bin/python3 ] || skip "needs /usr/bin/python3"
 cp "$root/tests/turns/raft.py" .

@@ -11,6 +11,7 @@
 #include "sim/server/members/members.h"
 #include "sim/world/faults/turns.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -177,11 +178,29 @@ void server_syncs_report_file(const struct server_node *node, const char *rule, 
     check_defer(node->world->check, finding);
 }
 
-/* Replaces each number with N, so that the notes of different runs are equal. */
+enum { UUID_BYTES = 36 };
+
+static bool begins_with_uuid(const char *text)
+{
+    static const char form[] = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+    static_assert(sizeof form == UUID_BYTES + 1, "the form has the length of a UUID");
+    for (size_t at = 0; at < UUID_BYTES; at++) {
+        bool fits = form[at] == '-' ? text[at] == '-' : isxdigit((unsigned char)text[at]) != 0;
+        if (!fits) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Replaces each number and UUID with N, so that the notes of different runs are equal. */
 static void generalise(const char *name, char out[SIM_DISK_NAME_LENGTH_MAX + 1])
 {
     while (*name != '\0') {
-        if (isdigit((unsigned char)*name)) {
+        if (begins_with_uuid(name)) {
+            name += UUID_BYTES;
+            *out++ = 'N';
+        } else if (isdigit((unsigned char)*name)) {
             name += strspn(name, "0123456789abcdefABCDEF");
             *out++ = 'N';
         } else {

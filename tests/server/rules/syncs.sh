@@ -44,6 +44,13 @@ test_case "without guarantees, notes name the functions"
 stores 0 'note: a file with unsynced data was renamed to /data/state.N, in publish < perform' owra ''
 has 'note: a write was acknowledged before any member had synced, in acknowledge < perform'
 
+test_case "a note has no UUID, which would differ in each run"
+sed 's|/data/state|/data/beef0a1c-face-4bad-a0ff-deadbeef0001|' "$root/tests/server/rules/store.c" >uuid.c
+mv store plain
+"$2" -o store uuid.c
+stores 0 'was renamed to /data/N.N, in publish' owra ''
+mv plain store
+
 test_case "a sync after the reply is too late"
 stores 1 '^persisted: write acknowledged before any sync: .*, in acknowledge' owasr "$both" --json report.json
 has '"caller"' report.json
