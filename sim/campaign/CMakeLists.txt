@@ -4,6 +4,7 @@ faultline_sources(sim
         arguments.c
         brief.c
         campaign.c
+        checked.c
         checkers.c
         claims.c
         command.c

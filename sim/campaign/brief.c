@@ -4,6 +4,7 @@
 #include "sim/base/console.h"
 #include "sim/base/encoding.h"
 #include "sim/base/text.h"
+#include "sim/campaign/checked.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/findings.h"
@@ -258,13 +259,17 @@ static void print_corrections(FILE *out, const struct campaign_claims *claims)
 }
 
 /* A checker that has had nothing to examine is left out. */
-static void print_invariants(FILE *out, const struct campaign *campaign)
+static void print_invariants(const struct campaign_printer *printer, const struct campaign *campaign)
 {
+    FILE *out = printer->out;
+    if (printer->is_short) {
+        campaign_checked_print(out, campaign->tallies, campaign->tally_count);
+        return;
+    }
+
     uint64_t exercised = 0;
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
-        for (int checker = 0; checker < CHECK_COUNT; checker++) {
-            exercised |= (uint64_t)(campaign->tallies[slot].armed[checker] > 0) << checker;
-        }
+        exercised |= campaign_checkers_exercised(&campaign->tallies[slot]);
     }
     exercised &= ~CHECK_BIT(EXPECT);
 
@@ -407,6 +412,22 @@ static void print_findings(FILE *out, const struct campaign *campaign)
     free(all);
 }
 
+static void print_plain_exemptions(FILE *out, size_t weakened_count, uint64_t exit_count)
+{
+    char text[160] = "";
+    if (weakened_count > 0) {
+        sim_text_append(text, sizeof text, "%zu %s incomplete in some runs", weakened_count,
+                        weakened_count == 1 ? "check was" : "checks were");
+    }
+    if (exit_count > 0) {
+        sim_text_append_item(text, sizeof text, ", and ", "%" PRIu64 " %s allowed", exit_count,
+                             exit_count == 1 ? "exit of a process was" : "exits of processes were");
+    }
+    if (text[0] != '\0') {
+        fprintf(out, "exemptions: %s; -v says why\n", text);
+    }
+}
+
 static void print_limits(const struct campaign_printer *printer, const struct campaign *campaign,
                          bool has_room)
 {
@@ -419,7 +440,9 @@ static void print_limits(const struct campaign_printer *printer, const struct ca
         weakened += all[i].limit.kind != CHECK_LIMIT_EXIT && all[i].limit.kind != CHECK_LIMIT_NOTE;
         exits += all[i].limit.kind == CHECK_LIMIT_EXIT ? all[i].limit.count : 0;
     }
-    if (weakened > 0 || exits > 0) {
+    if (printer->is_short) {
+        print_plain_exemptions(out, weakened, exits);
+    } else if (weakened > 0 || exits > 0) {
         fprintf(out, "exemptions: %zu weakened check%s, %" PRIu64 " excused exit%s; -v lists them\n",
                 weakened, weakened == 1 ? "" : "s", exits, exits == 1 ? "" : "s");
     }
@@ -477,7 +500,7 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
         print_scenarios(printer, campaign);
     }
     if (campaign_has_modes(campaign) && !campaign->tallies[0].scenario->cluster_summary) {
-        print_invariants(printer->out, campaign);
+        print_invariants(printer, campaign);
         print_untested_procedures(printer->out, campaign);
     }
 

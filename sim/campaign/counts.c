@@ -2,6 +2,7 @@
 #include "sim/campaign/counts.h"
 
 #include "sim/base/text.h"
+#include "sim/campaign/checked.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/patterns.h"
 #include "sim/campaign/reached.h"
@@ -190,7 +191,7 @@ static void add_listed(const struct campaign_tally *tallies, size_t tally_count,
         return; /* The line of untried.h names them. */
     }
     if (is_short && kind == CHECK_EVIDENCE_AUDIT_STEP) {
-        heading = "parts of the audit that no seed ran:"; /* In this layout, a step is a disk operation. */
+        heading = "optional final checks that did not run (use more seeds):";
     }
 
     char *line = NULL;
@@ -246,8 +247,8 @@ static const struct check_evidence *find_largest(const struct campaign_tally *ta
     return largest;
 }
 
-static void add_durations(const struct campaign_tally *tallies, size_t tally_count,
-                          struct campaign_count_lines *out)
+static void add_longest_fault(const struct campaign_tally *tallies, size_t tally_count,
+                              struct campaign_count_lines *out)
 {
     const struct check_evidence *fault = find_largest(tallies, tally_count, CHECK_EVIDENCE_LONG_FAULT);
     if (fault) {
@@ -256,7 +257,25 @@ static void add_durations(const struct campaign_tally *tallies, size_t tally_cou
             "longest fault: %s s; to test a longer lease or timeout, sleep longer or use lock_check",
             fault->subject);
     }
+}
 
+/* A sound server is late by a second or two. Only a longer delay deserves the user's attention. */
+static void add_late_expiry(const struct campaign_tally *tallies, size_t tally_count,
+                            struct campaign_count_lines *out)
+{
+    enum { NOTABLE_DELAY_S = 5 };
+    const struct check_evidence *expiry = find_largest(tallies, tally_count, CHECK_EVIDENCE_LATE_EXPIRY);
+    if (expiry && strtod(expiry->subject, NULL) >= NOTABLE_DELAY_S) {
+        sim_text_append(
+            new_line(out), SCRIPT_TEXT_MAX,
+            "a lease with a TTL of %s s expired at least %s s late, which its grace period allows",
+            expiry->detail, expiry->subject);
+    }
+}
+
+static void add_lease_reads(const struct campaign_tally *tallies, size_t tally_count,
+                            struct campaign_count_lines *out)
+{
     const struct check_evidence *expiry = find_largest(tallies, tally_count, CHECK_EVIDENCE_LATE_EXPIRY);
     if (expiry && strtod(expiry->subject, NULL) > 0) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, "latest expiry: at least %s s after a TTL of %s s",
@@ -283,8 +302,12 @@ static void add_totals(const struct campaign_tally *tallies, size_t tally_count,
     bool has_assertions = false;
     uint64_t assertions =
         campaign_count_of(tallies, tally_count, CHECK_EVIDENCE_ASSERTIONS_READ, "", &has_assertions);
-    add_faults(tallies, tally_count, is_short, out);
-    add_durations(tallies, tally_count, out);
+    add_longest_fault(tallies, tally_count, out);
+    if (is_short) {
+        add_late_expiry(tallies, tally_count, out);
+    } else {
+        add_lease_reads(tallies, tally_count, out);
+    }
     if (is_short ? assertions > 0 : has_assertions) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
     }
@@ -317,8 +340,17 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
                           struct campaign_count_lines *out)
 {
     out->count = 0;
+    add_faults(tallies, tally_count, false, out);
     add_totals(tallies, tally_count, false, out);
     add_warnings(tallies, tally_count, false, out);
+}
+
+static void print_lines(FILE *out, struct campaign_count_lines *lines)
+{
+    for (size_t i = 0; i < lines->count; i++) {
+        fprintf(out, "%s\n", lines->items[i]);
+    }
+    lines->count = 0;
 }
 
 void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
@@ -326,12 +358,13 @@ void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies
 {
     struct campaign_count_lines lines = {0};
     if (with_totals) {
+        add_faults(tallies, tally_count, true, &lines);
+        print_lines(out, &lines);
+        campaign_checked_print(out, tallies, tally_count);
         add_totals(tallies, tally_count, true, &lines);
     }
     add_warnings(tallies, tally_count, true, &lines);
-    for (size_t i = 0; i < lines.count; i++) {
-        fprintf(out, "%s\n", lines.items[i]);
-    }
+    print_lines(out, &lines);
 }
 
 void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
@@ -339,7 +372,5 @@ void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size
     struct campaign_count_lines lines;
     campaign_reached_print(out, tallies, tally_count);
     campaign_count_lines(tallies, tally_count, &lines);
-    for (size_t i = 0; i < lines.count; i++) {
-        fprintf(out, "%s\n", lines.items[i]);
-    }
+    print_lines(out, &lines);
 }

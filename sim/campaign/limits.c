@@ -4,6 +4,7 @@
 #include "sim/base/affixes.h"
 #include "sim/base/console.h"
 #include "sim/base/text.h"
+#include "sim/campaign/checked.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/memory.h"
@@ -70,7 +71,7 @@ void campaign_limits_add(struct campaign_tally *tally, uint64_t seed, const stru
 void campaign_limits_add_stop(struct campaign_tally *tally, uint64_t seed,
                               const struct script_outcome *outcome)
 {
-    const struct check_limit stop = {CHECK_LIMIT_NOTE, CHECK_ALL, 1, CHECK_STOPPED_AT_FINDING};
+    const struct check_limit stop = {CHECK_LIMIT_NOTE, CHECK_ALL, 1, CHECK_STOPPED_AT_FINDING, ""};
     for (uint32_t i = 0; i < outcome->limit_count; i++) {
         if (outcome->limits[i].kind == CHECK_LIMIT_KNOWN || strcmp(outcome->limits[i].text, stop.text) == 0) {
             return;
@@ -118,6 +119,38 @@ const char *campaign_limit_kind(enum check_limit_kind kind)
     return names[kind];
 }
 
+/* An exemption for the default layout, which names neither checkers nor the kinds of limit. */
+static const char *plain_text(const struct campaign_limit *limit, char out[SCRIPT_TEXT_MAX])
+{
+    const char *machine = limit->limit.first_machine;
+    bool is_single_exit = limit->limit.kind == CHECK_LIMIT_EXIT && limit->limit.count == 1;
+    char subjects[CAMPAIGN_CHECKERS_TEXT_MAX];
+    (void)campaign_checked_subjects(limit->limit.checkers & CHECK_ALL, subjects);
+
+    out[0] = '\0';
+    if (is_single_exit) {
+        sim_text_append(out, SCRIPT_TEXT_MAX, "%s exited, which is allowed",
+                        machine[0] ? machine : "a process");
+    } else if (limit->limit.kind == CHECK_LIMIT_EXIT) {
+        sim_text_append(out, SCRIPT_TEXT_MAX, "a process exited %" PRIu64 " times, which is allowed",
+                        limit->limit.count);
+    } else if (limit->limit.kind != CHECK_LIMIT_KNOWN) {
+        sim_text_append(out, SCRIPT_TEXT_MAX, "could not fully check %s", subjects);
+    } else if (subjects[0] == '\0') {
+        sim_text_append(out, SCRIPT_TEXT_MAX, "checking continued after a known finding");
+    } else {
+        sim_text_append(out, SCRIPT_TEXT_MAX, "could not fully check %s after a known finding", subjects);
+    }
+
+    sim_text_append(out, SCRIPT_TEXT_MAX, ": %s (%" PRIu64 " run%s; first: ", limit->limit.text, limit->runs,
+                    limit->runs == 1 ? "" : "s");
+    if (machine[0] != '\0' && !is_single_exit) {
+        sim_text_append(out, SCRIPT_TEXT_MAX, "%s in ", machine);
+    }
+    sim_text_append(out, SCRIPT_TEXT_MAX, "seed %" PRIu64 ")", limit->first_seed);
+    return out;
+}
+
 /* `label` precedes the text of a CHECK_LIMIT_NOTE. */
 static const char *labelled_text(const struct campaign_limit *limit, const char *label,
                                  char out[SCRIPT_TEXT_MAX])
@@ -163,6 +196,7 @@ static size_t count_printed_exits(const struct campaign_limit *all, size_t count
     return PRINTED_MAX - other_count;
 }
 
+/* Without a label, the list has only exemptions, and they are in plain words. */
 static void print_list(FILE *out, const char *indent, const char *label, const struct campaign_limit *all,
                        size_t count)
 {
@@ -175,7 +209,7 @@ static void print_list(FILE *out, const char *indent, const char *label, const s
 
         char text[SCRIPT_TEXT_MAX];
         (void)sim_console_print(out, (int)strlen(indent) + 2, "%s%s", indent,
-                                labelled_text(&all[i], label, text));
+                                label ? labelled_text(&all[i], label, text) : plain_text(&all[i], text));
         printed_count++;
     }
     if (count > printed_count) {
@@ -341,7 +375,7 @@ void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies
 
     print_list(out, "", "warning", notes, note_count);
     fputs(exemption_count > 0 ? "exemptions\n" : "", out);
-    print_list(out, "  ", "warning", all, exemption_count);
+    print_list(out, "  ", NULL, all, exemption_count);
     free(notes);
     free(all);
 }

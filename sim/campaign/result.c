@@ -170,6 +170,7 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
         base_put_u64(buffer, outcome->limits[i].checkers);
         base_put_u64(buffer, outcome->limits[i].count);
         put_text(buffer, outcome->limits[i].text);
+        put_text(buffer, outcome->limits[i].first_machine);
     }
 }
 
@@ -202,6 +203,7 @@ static void get_lists(struct base_reader *reader, struct script_outcome *outcome
         outcome->limits[i].checkers = base_get_u64(reader);
         outcome->limits[i].count = base_get_u64(reader);
         get_text_into(reader, outcome->limits[i].text, sizeof outcome->limits[i].text);
+        get_text_into(reader, outcome->limits[i].first_machine, sizeof outcome->limits[i].first_machine);
     }
 }
 

@@ -131,6 +131,7 @@ struct check_limit {
     uint64_t checkers;
     uint64_t count;                  /* How often it applied. */
     char text[CHECK_LIMIT_TEXT_MAX]; /* Leaves out what varies by seed, so that runs can be grouped. */
+    char first_machine[32];          /* The machine that it concerned first, or "". No file stores it. */
 };
 
 struct check *check_new(void);

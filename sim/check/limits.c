@@ -1,5 +1,7 @@
 /* The record of what weakened the checkers in a run, and the names of what they examine. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/limits.h"
+
 #include "sim/base/environment.h"
 #include "sim/check/evidence.h"
 #include "sim/check/signature.h"
@@ -62,7 +64,9 @@ static uint32_t count_causes(const struct check *check)
     return count;
 }
 
-void check_limit(struct check *check, enum check_limit_kind kind, uint64_t checkers, const char *format, ...)
+__attribute__((format(printf, 5, 0))) static void add_limit(struct check *check, const char *machine,
+                                                            enum check_limit_kind kind, uint64_t checkers,
+                                                            const char *format, va_list arguments)
 {
     struct check_limit limit = {.kind = kind, .checkers = checkers & check->plan.running};
     char text[sizeof limit.text];
@@ -71,10 +75,8 @@ void check_limit(struct check *check, enum check_limit_kind kind, uint64_t check
     }
     limit.checkers |= kind == CHECK_LIMIT_KNOWN ? checkers & CHECK_ASKS_AGAIN : 0;
 
-    va_list arguments;
-    va_start(arguments, format);
+    (void)snprintf(limit.first_machine, sizeof limit.first_machine, "%s", machine);
     (void)vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
     sim_environment_hide_in(text, sizeof text, SIM_HIDE_LONG);
     (void)check_utf8_print(limit.text, sizeof limit.text, (const unsigned char *)text, strlen(text));
     if (!find(check, &limit) && count_causes(check) >= LIMITS_MAX) {
@@ -83,6 +85,23 @@ void check_limit(struct check *check, enum check_limit_kind kind, uint64_t check
     struct check_limit *entry = find_or_add(check, &limit);
     entry->checkers = kind == CHECK_LIMIT_NOTE ? 0 : entry->checkers | limit.checkers;
     entry->count++;
+}
+
+void check_limit(struct check *check, enum check_limit_kind kind, uint64_t checkers, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add_limit(check, "", kind, checkers, format, arguments);
+    va_end(arguments);
+}
+
+void check_limit_on(struct check *check, const char *machine, enum check_limit_kind kind, uint64_t checkers,
+                    const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add_limit(check, machine, kind, checkers, format, arguments);
+    va_end(arguments);
 }
 
 void check_exercised(struct check *check, enum check_judge checker)

@@ -8,6 +8,7 @@
 #include "reports/write_error.h"
 #include "sim/base/budget.h"
 #include "sim/base/file_guard.h"
+#include "sim/campaign/checked.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/heading.h"
@@ -500,11 +501,19 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
     if (replay->plan.options.plant) {
         fprintf(out, "%s\n", outcome->error[0] != '\0' ? outcome->error : "nothing was planted");
     }
-    campaign_checkers_print_as(out, outcome->checkers, replay->is_loud);
+    if (replay->printer.is_short && campaign_checkers_disabled(outcome->checkers) == 0) {
+        campaign_checked_print(out, tally, 1);
+    } else {
+        campaign_checkers_print_as(out, outcome->checkers, replay->is_loud);
+    }
     if (replay->is_loud) {
         campaign_operations_print(out, "", tally);
     }
-    campaign_limits_print(out, tally, 1);
+    if (replay->printer.is_short) {
+        campaign_limits_print_short(out, tally, 1, true);
+    } else {
+        campaign_limits_print(out, tally, 1);
+    }
     if (replay->attempt != 0) {
         fprintf(out, "held: %s of native time, %" PRIu64 " events\n", time, overview->total);
         return;

@@ -20,16 +20,33 @@ gives 0 '^faults injected: 2 crash$' run holds.lua --seeds 2
 is "the first line" "holds.lua on the built-in core, as written" "$(head -n 1 out)"
 is "the last line" "1 scenario: 1 held, 0 did not (2 runs)" "$(tail -n 1 out)"
 lacks 'checkers:\|no fault'
+has "^checked: Raft's safety.* and recovery$"
+lacks 'leases'
 gives 0 ', with random faults$' fuzz --seeds 1
 is "the last line" "4 scenarios: 4 held, 0 did not (4 runs)" "$(tail -n 1 out)"
 lacks 'CPU-hour\|coverage:\|rare states'
-fits 16
+fits 17
+
+test_case "the line of what was checked follows the evidence"
+leased="local cli = c:client() expect(cli:put('k', 'v', { lease = cli:grant(2) })) sleep(6) expect(cli:get('k') == nil) $crash"
+scenario leased "$leased" >leased.lua
+gives 0 '^checked: .*linearizability.*leases' run leased.lua --seeds 1
+gives 0 '^checked: .*durability' run leased.lua --seeds 1 --checks -lease
+lacks '^checked: .*leases'
+
+test_case "an exemption names its member and its consequence"
+scenario failing "c:await_healthy() c[2]:disk { error = { sync = 1 } } c:client():put('k', 'v') sleep(1)" >failing.lua
+gives 0 '^  m2 exited, which is allowed: its disk returned an error' run failing.lua --seeds 1
+lacks 'excused\|exempted'
+gives 0 '^  a process exited 2 times, which is allowed: .*first: m2 in seed 1)$' run failing.lua --seeds 2
+scenario abandoned "c:await_healthy() c:client():put('k', 'v') c[2]:crash() c[2]:wipe()" >abandoned.lua
+gives 0 '^  could not fully check durability and equal replicas: .*first: m2 in seed 1)$' run abandoned.lua --seeds 1
 
 test_case "many scenarios that hold are only counted"
 for i in 1 2 3 4 5 6 7; do scenario "number $i" "$crash sometimes('never', false)"; done >many.lua
 gives 0 '^7 scenarios: 7 held' run many.lua --seeds 1
 has '^too few runs to tell: some requirements of 7 scenarios'
-fits 5
+fits 6
 gives 0 '^  held  *number 7' run many.lua --seeds 1 -v
 
 test_case "what weakens a check stays"

@@ -46,5 +46,5 @@ gives 1 "^on the built-in core with the quorums \"$quorums\"" replay plain.lua -
 has 'with the quorums .*elect=3' page.html
 gives 0 "^the built-in core with the quorums \"$quorums\"" run --brief --seeds 1 --jobs 1 --quorums "$quorums"
 has '^A follower crashes: 1 of 1 run lost the quorum, as when a majority fails'
-lacks 'another kind of failure'
+lacks 'other than the one that this row names'
 finish

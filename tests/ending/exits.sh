@@ -45,7 +45,7 @@ gives 3 "^not judged: a wait for all members left out m[1-3], which had ended by
 has 'verdicts#a-member-ended-by-itself'
 
 verdict 0 "without a wait, the report has the last words" 'rewind() sleep(10)'
-has "excused exit: .*$words"
+has "exited, which is allowed: .*$words"
 verdict 0 "the script has awaited the exit" 'rewind() eventually(function() return not f.alive end) c:await_healthy()'
 verdict 0 "the script has declared the exit" 'rewind() c:await_healthy()' "intends = { 'refused_start' },"
 verdict 0 "an error of its disk explains the exit" 'f:disk { error = { sync = 1 } } cli:put("k", "v") sleep(10) c:await_healthy()'

@@ -20,7 +20,7 @@ for call in 'c:audit()' 'local _ = c:audit()' "$helper check()" 'pcall(c.audit, 
     strict 3 'case.lua:.*: no run completed the audit' "$cut
 $call"
 done
-has '^parts of the audit that no seed ran: catch_up'
+has '^optional final checks that did not run (use more seeds): catch_up'
 
 for call in 'expect(not c:audit())' 'local _, why = c:audit() expect(why == "abandoned")' 'if c:audit() then error("no") end' \
     "$helper expect(not check())" 'local t = {} t.ok = c:audit()'; do

@@ -14,10 +14,10 @@ is "lines with the remedy" 1 "$(grep -c 'run more seeds' out)"
 has 'faultline help verdicts#an-input-was-not-used'
 
 test_case "the first command names its invariants, and the claims that it has corrected"
-gives 0 '^invariants checked.*: election, ' run --brief "$here/../../scenarios/failures/modes.lua" \
+gives 0 "^checked: Raft's safety, linearizability, " run --brief "$here/../../scenarios/failures/modes.lua" \
     "$here/../../scenarios/failures/bootstrap.lua" "$here/../../scenarios/failures/leader.lua" --claims --seeds 1 --param quick=true
 has '^2 claims hold only in a corrected form: only a member that knows of no leader'
-has 'history'
+has '^checked: .*leases'
 
 test_case "an objective that is met says which rows count from the repair"
 gives 0 . init project

@@ -33,10 +33,12 @@ cp "$root/tests/lock_check/ttl_driver.lua" "$root/tests/lock_check/ttl_store.py"
 set -- fuzz --server ttl_driver.lua --param workloads=leases --seeds 2 --jobs 1
 
 test_case "keys that live five times their TTL show in the report"
-gives 0 '^latest expiry: at least [12][0-9] s after a TTL of [45] s$' "$@" --server-args=late
+gives 0 '^a lease with a TTL of [45] s expired at least [12][0-9] s late' "$@" --server-args=late
+lacks 'leases with keys\|latest expiry'
 
 test_case "punctual ones do not"
 export FAULTLINE_OUTPUT=full
-gives 0 '^latest expiry: no read saw a lease 1 s after its TTL$' "$@"
+gives 0 '^latest expiry: no read saw a lease 1 s after its TTL$' "$@" -v
+has '^leases with keys: '
 has "note: the driver's grant asks no server"
 finish

@@ -33,7 +33,7 @@ gives 0 ' 0 did not' run "$root/scenarios/cores/raft.lua" --quorums 'elect=all; 
 
 test_case "quorums that do not intersect are a finding, and a replay keeps them"
 echo "scenario 'five' { cluster = { members = 5 }, run = function(c) c:await_leader(); c:remove_member(c:followers()[1]) end }" >five.lua
-gives 1 'commit: unsafe quorums: 3 of 5 voters can elect, and 2 of 5 voters can commit without them' \
+gives 1 'commit: unsafe quorums: 3 of 5 voters can elect a leader, and 2 of 5 voters can commit an entry without them' \
     run five.lua --seeds 1 --quorums 'commit=2'
 gives 1 'unsafe quorums' replay last
 

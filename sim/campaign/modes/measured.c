@@ -61,7 +61,7 @@ bool campaign_is_durability_untested(const struct campaign_tally *tally)
 void campaign_print_doubtful_runs(FILE *out, const struct campaign_tally *tally)
 {
     uint64_t other_count = campaign_measured_of(tally, "faults_of_other_mode").positive_count;
-    const char *other_text = "had another kind of failure than this one";
+    const char *other_text = "had a failure other than the one that this row names";
     if (campaign_measured_of(tally, "faults_took_quorum").positive_count >= other_count) {
         other_text = "lost the quorum, as when a majority fails";
     }

@@ -331,8 +331,8 @@ static void add_client_gap(struct campaign_table *table)
             struct campaign_text_stream text;
             bool has_ended = campaign_measured_of(row->tally, "members_not_serving").worst == 0;
             fprintf(campaign_text_open(&text),
-                    "The longest gap of a client (some know only one member) was %s%s, in \"%s\".",
-                    has_ended ? "" : "at least ", campaign_seconds(longest).text, row->title);
+                    "In \"%s\", one client could not write for %s%s; some clients use only one member.",
+                    row->title, has_ended ? "" : "at least ", campaign_seconds(longest).text);
             add_note(table, campaign_text_close(&text));
             return;
         }

@@ -284,12 +284,12 @@ bool check_quorums_find_flaw(const struct check_quorums *quorums, struct check_p
 
     struct sim_text text = sim_text_in(out, CHECK_QUORUMS_MESSAGE_MAX);
     add_counted(&text, quorums, sets[0]);
-    sim_text_add(&text, " can elect, and ");
+    sim_text_add(&text, " can elect a leader, and ");
     add_counted(&text, quorums, sets[1]);
     if (check_is_quorum(quorums, CHECK_TO_ELECT, sets[1])) {
-        sim_text_add(&text, " can elect without them");
+        sim_text_add(&text, " can elect another without them");
     } else {
-        sim_text_add(&text, " can commit without them");
+        sim_text_add(&text, " can commit an entry without them");
     }
     return true;
 }

@@ -20,6 +20,7 @@
 
 #include "sim/check/finding/cause.h"
 #include "sim/check/finding/finding.h"
+#include "sim/check/limits.h"
 #include "sim/check/signature.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/kubernetes/pods.h"
@@ -84,8 +85,8 @@ void server_excuse_exit(const struct server_node *node, const char *cause, const
     char signature[CHECK_SIGNATURE_MAX];
     assert(cause[0] != '\0'); /* The report names the cause of every excuse. */
     check_signature(CHECK_ASSERTION, text, signature);
-    check_limit(node->world->check, CHECK_LIMIT_EXIT, CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL), "%s: %s",
-                cause, strchr(signature, ' ') + 1);
+    check_limit_on(node->world->check, node->machine->name, CHECK_LIMIT_EXIT,
+                   CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL), "%s: %s", cause, strchr(signature, ' ') + 1);
 }
 
 /* --- the rows; each returns whether it has accounted for the exit --- */

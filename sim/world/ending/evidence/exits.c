@@ -5,6 +5,7 @@
 #include "core/raft/id_set.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/check/evidence.h"
+#include "sim/check/limits.h"
 #include "sim/check/signature.h"
 #include "sim/check/verdict.h"
 #include "sim/world/ending/evidence/configurations.h"
@@ -58,8 +59,8 @@ void sim_exits_list(const struct sim_machine *member)
 
     char signature[CHECK_SIGNATURE_MAX];
     check_signature(CHECK_SURVIVAL, member->exit, signature);
-    check_limit(check, CHECK_LIMIT_EXIT, CHECK_BIT(SURVIVAL), "%s: %s", cause_of(member),
-                strchr(signature, ' ') + 1);
+    check_limit_on(check, member->name, CHECK_LIMIT_EXIT, CHECK_BIT(SURVIVAL), "%s: %s", cause_of(member),
+                   strchr(signature, ' ') + 1);
 }
 
 /* A member that is down learns nothing of its removal, so the others' configuration decides. */

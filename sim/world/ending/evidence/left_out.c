@@ -2,6 +2,7 @@
 #include "sim/world/ending/evidence/left_out.h"
 
 #include "sim/check/client/other_clients.h"
+#include "sim/check/limits.h"
 #include "sim/world/ending/evidence/state.h"
 
 static bool is_missed(struct sim_world *world, const struct sim_machine *machine)
@@ -17,9 +18,10 @@ void sim_note_members_left_out(struct sim_world *world, uint64_t examined)
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *machine = world->machines[number];
         if (!(examined >> (number - 1) & 1) && is_missed(world, machine)) {
-            check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(DURABILITY) | CHECK_BIT(STORE),
-                        "the final reads left out a member that was %s",
-                        machine->is_alive ? "not in a serving cluster" : "down");
+            check_limit_on(world->check, machine->name, CHECK_LIMIT_EVIDENCE,
+                           CHECK_BIT(DURABILITY) | CHECK_BIT(STORE),
+                           "the final reads left out a member that was %s",
+                           machine->is_alive ? "not in a serving cluster" : "down");
         }
     }
 }
