@@ -89,6 +89,18 @@ static bool share_cause(const struct campaign_finding *a, const struct campaign_
            a->is_known == b->is_known;
 }
 
+static void print_damage(FILE *out, const struct check_finding *record)
+{
+    const struct check_operand *damaged = check_finding_operand(record, "damaged");
+    const struct check_operand *since = check_finding_operand(record, "damaged_at");
+    if (damaged && since) {
+        char when[32];
+        campaign_text_time((uint64_t)since->number, when);
+        fprintf(out, "    in that run, the bug has damaged %.*s since %s\n", (int)damaged->bytes.size,
+                (const char *)damaged->bytes.data, when);
+    }
+}
+
 static void print_runs(FILE *out, const struct campaign_finding *finding)
 {
     char when[32];
@@ -102,6 +114,10 @@ static void print_runs(FILE *out, const struct campaign_finding *finding)
               "above\n",
               out);
     }
+    if (campaign_doubts_cause(finding) && finding->bug[0] == '\0') {
+        fprintf(out, "    possibly caused by: %s\n", finding->cause);
+    }
+    print_damage(out, finding->record);
     if (finding->record->bug.resembles) {
         fprintf(out, "    resembles %s\n", finding->record->bug.resembles);
     }

@@ -39,12 +39,17 @@ enum campaign_finding_group campaign_finding_group(const struct campaign_finding
     return CAMPAIGN_GROUP_NEW;
 }
 
+static bool is_same_group(const struct campaign_finding *a, const struct campaign_finding *b)
+{
+    return a->is_known == b->is_known && strcmp(a->signature, b->signature) == 0 &&
+           strcmp(a->bug, b->bug) == 0 && strcmp(a->cause, b->cause) == 0 &&
+           campaign_doubts_cause(a) == campaign_doubts_cause(b);
+}
+
 static size_t slot_of(const struct campaign_finding *all, size_t count, const struct campaign_finding *one)
 {
     size_t slot = 0;
-    while (slot < count &&
-           (all[slot].is_known != one->is_known || strcmp(all[slot].signature, one->signature) != 0 ||
-            strcmp(all[slot].bug, one->bug) != 0 || strcmp(all[slot].cause, one->cause) != 0)) {
+    while (slot < count && !is_same_group(&all[slot], one)) {
         slot++;
     }
     return slot;
@@ -175,6 +180,9 @@ static int compare(const void *a, const void *b)
     if (order == 0) {
         order = strcmp(left->cause, right->cause);
     }
+    if (order == 0) {
+        order = campaign_doubts_cause(left) - campaign_doubts_cause(right);
+    }
     return order;
 }
 
@@ -195,7 +203,13 @@ struct campaign_finding *campaign_findings(const struct campaign *campaign, size
 
 bool campaign_names_cause(const struct campaign_finding *finding)
 {
-    return finding->cause[0] != '\0' && strcmp(finding->cause, CHECK_NO_CAUSE) != 0;
+    return finding->cause[0] != '\0' && strcmp(finding->cause, CHECK_NO_CAUSE) != 0 &&
+           !campaign_doubts_cause(finding);
+}
+
+bool campaign_doubts_cause(const struct campaign_finding *finding)
+{
+    return check_finding_cause_is_doubtful(finding->record);
 }
 
 const char *campaign_finding_kind(const struct campaign_finding *finding)
@@ -212,6 +226,8 @@ const char *campaign_finding_text(const struct campaign_finding *finding, char o
         (void)snprintf(name, sizeof name, "%.240s, as ", finding->bug);
     } else if (campaign_names_cause(finding)) {
         (void)snprintf(name, sizeof name, "%s, as ", finding->cause);
+    } else if (campaign_doubts_cause(finding)) {
+        (void)snprintf(name, sizeof name, "possibly %s, as ", finding->cause);
     }
 
     (void)snprintf(out, SCRIPT_TEXT_MAX, "%s: %s%s (%" PRIu64 " run%s; shortest: %s)%s%.240s",

@@ -39,7 +39,9 @@ const struct campaign_finding *campaign_finding_add(struct campaign_tally *tally
 /* The findings of all scenarios, for free(): new ones, known bugs and accepted ones, each by decreasing count. */
 struct campaign_finding *campaign_findings(const struct campaign *campaign, size_t *count);
 enum campaign_finding_group campaign_finding_group(const struct campaign_finding *finding);
+/* Whether a rule of Raft has certainly caused it, or only possibly. */
 bool campaign_names_cause(const struct campaign_finding *finding);
+bool campaign_doubts_cause(const struct campaign_finding *finding);
 bool campaign_has_finding(const struct campaign_tally *tally, const struct campaign_finding *finding);
 /* "new finding", "known bug" if the catalogue has identified it, or "known finding" if it is accepted. */
 const char *campaign_finding_kind(const struct campaign_finding *finding);

@@ -9,7 +9,6 @@
 #include "sim/check/signature.h"
 #include "sim/check/utf8.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -123,14 +122,6 @@ static const char *read_scope(char **line, struct check_scope *scope)
     return NULL;
 }
 
-static bool has_text(const char *pattern)
-{
-    while (*pattern != '\0' && !isalnum((unsigned char)*pattern) && (unsigned char)*pattern < 0x80) {
-        pattern++;
-    }
-    return *pattern != '\0';
-}
-
 /* Returns NULL, or what was expected. */
 static const char *add_entry(struct check_known *known, char *line, const char *path, unsigned number)
 {
@@ -139,8 +130,9 @@ static const char *add_entry(struct check_known *known, char *line, const char *
     bool names_rule = scope.cause && strcmp(scope.cause, CHECK_NO_CAUSE) != 0;
     if (!expected && !names_checker(line) && strcmp(line, CHECK_KNOWN_SHIPPED) != 0) {
         expected = "a signature such as \"lease: lease ended early\"";
-    } else if (!expected && !names_rule && !has_text(line) && !(scope.scenario && has_text(scope.scenario)) &&
-               !(scope.file && has_text(scope.file))) {
+    } else if (!expected && !names_rule && !check_pattern_has_text(line) &&
+               !(scope.scenario && check_pattern_has_text(scope.scenario)) &&
+               !(scope.file && check_pattern_has_text(scope.file))) {
         expected = "a pattern with some text, because this one would accept every finding";
     }
     if (expected) {

@@ -202,6 +202,16 @@ bool check_signature_matches(const char *pattern, const char *signature)
     return pattern[strspn(pattern, "*")] == '\0';
 }
 
+bool check_pattern_has_text(const char *pattern)
+{
+    for (; *pattern != '\0'; pattern++) {
+        if (strchr(DIGITS LETTERS, *pattern) || (unsigned char)*pattern >= 0x80) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A pattern matches the whole path, or what follows any slash in it. */
 static bool matches_path(const char *pattern, const char *path)
 {
@@ -304,6 +314,11 @@ enum check_match check_known_matches(const struct check_known *known, size_t slo
     if (known->scopes && known->scopes[slot].cause) {
         const char *cause = check_finding_cause_name(finding);
         if (strcmp(known->scopes[slot].cause, cause ? cause : "") != 0) {
+            return CHECK_MATCH_NONE;
+        }
+
+        /* A breach that only preceded the finding says nothing about it, so the entry must name the symptom too. */
+        if (check_finding_cause_is_doubtful(finding) && !check_pattern_has_text(known->patterns[slot])) {
             return CHECK_MATCH_NONE;
         }
     }

@@ -50,6 +50,8 @@ struct check_known {
 };
 
 bool check_signature_matches(const char *pattern, const char *signature);
+/* Does it have more than wildcards and punctuation? */
+bool check_pattern_has_text(const char *pattern);
 bool check_known_covers(const struct check_known *known, size_t slot, const struct check_subject *subject);
 
 enum check_match {

@@ -38,6 +38,30 @@ gives 1 '^  \[scenario: s\] \[cause: none\] expect: ' run case.lua --server driv
 grep '^ *\[scenario: ' out >own.txt
 gives 0 '1 known' run case.lua --server driver.lua --server-args rpc --known own.txt
 
+test_case "a cause that is only possible needs its symptom"
+cat >doubtful.lua <<'LUA'
+scenario "blackout" { seeds = 2, run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  expect(cli:put("k", "1"))
+  for _, m in ipairs(c:members()) do m:power_off() end
+  for _, m in ipairs(c:members()) do m:restart() end
+  c:await_healthy()
+  expect(cli:put("k", "2"))
+  if param("other", false) then expect(false) end
+  expect(cli:get("k") == "3")
+end }
+LUA
+echo '[scenario: *] [cause: entries forgotten] *' >any.txt
+set -- run doubtful.lua --server driver.lua --server-args 'rpc follower_not_synced' --jobs 1
+gives 1 '^  \[scenario: blackout\] \[cause: entries forgotten\] expect: ' "$@" --known any.txt --db doubtful.db
+has '^    possibly caused by: entries forgotten$'
+lacks '^  \[scenario: \*\]'
+grep '^ *\[scenario: ' out >symptom.txt
+gives 0 '^    possibly caused by: entries forgotten$' "$@" --known symptom.txt
+gives 1 '^new findings' "$@" --known symptom.txt --param other=true
+gives 1 '^new findings' report doubtful.db --known any.txt -o report.json
+
 test_case "a released line matches as before, and warns once it has accepted two causes"
 printf 'history: not linearizable\ndurability: acknowledged write lost\n' >released.txt
 gives 0 '^  cause: reply before the commit' report early.db --known released.txt -o report.json

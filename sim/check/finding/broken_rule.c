@@ -60,12 +60,11 @@ bool check_finding_broken_rule(const struct check_finding *finding, struct check
         return false;
     }
 
-    *out =
-        (struct check_broken_rule){.name = text_of(finding, "broken_rule"),
-                                   .cause = text_of(finding, "broken_how"),
-                                   .text = text_of(finding, "rule_text"),
-                                   .others = text_of(finding, "also_broken"),
-                                   .is_doubtful = check_finding_operand(finding, "broken_possibly") != NULL};
+    *out = (struct check_broken_rule){.name = text_of(finding, "broken_rule"),
+                                      .cause = text_of(finding, "broken_how"),
+                                      .text = text_of(finding, "rule_text"),
+                                      .others = text_of(finding, "also_broken"),
+                                      .is_doubtful = check_finding_cause_is_doubtful(finding)};
     const struct check_operand *member = check_finding_operand(finding, "broken_by");
     if (member) {
         out->member = (uint32_t)member->number;
@@ -82,4 +81,9 @@ const char *check_finding_cause_name(const struct check_finding *finding)
         return CHECK_NO_CAUSE;
     }
     return NULL;
+}
+
+bool check_finding_cause_is_doubtful(const struct check_finding *finding)
+{
+    return check_finding_operand(finding, "broken_possibly") != NULL;
 }

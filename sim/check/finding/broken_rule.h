@@ -29,6 +29,8 @@ bool check_finding_broken_rule(const struct check_finding *finding, struct check
 /* Returns the name of the rule that has caused the finding, or CHECK_NO_CAUSE if the rules were asked and name none.
  * Returns NULL if the rules were not asked. */
 const char *check_finding_cause_name(const struct check_finding *finding);
+/* Whether that rule was broken, but the messages do not show that this has caused the finding. */
+bool check_finding_cause_is_doubtful(const struct check_finding *finding);
 
 /* A run continues past a known finding, and an entry of --known may depend on the cause. With such entries, `find` is
  * therefore called as soon as a violation is reported. A reset removes it. */
