@@ -11,6 +11,7 @@
 struct check_deferred {
     struct check_deferred *next;
     struct check_finding *finding;
+    bool is_reported;
 };
 
 static bool is_same_rule(const struct check_finding *a, const struct check_finding *b)
@@ -77,17 +78,30 @@ void check_defer(struct check *check, struct check_finding *take_finding)
 
 void check_deferred_conclude(struct check *check)
 {
-    if (check->deferred && check_first(check)) {
-        const struct check_finding *finding = check->deferred->finding;
+    const struct check_finding *finding = check_deferred_unreported(check, 0);
+    if (finding && check_first(check)) {
         check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL, "the failed run also broke a rule: %s: %s",
                     check_info(finding->checker)->name, finding->rule);
     }
-    while (check->deferred && !check_first(check)) {
-        check_report(check, unlink_entry(&check->deferred));
+    for (struct check_deferred *entry = check->deferred; entry && !check_first(check); entry = entry->next) {
+        if (!entry->is_reported) {
+            entry->is_reported = true;
+            check_report(check, check_finding_copy(entry->finding));
+        }
     }
 }
 
 const struct check_finding *check_deferred_unreported(const struct check *check, uint32_t slot)
+{
+    for (const struct check_deferred *entry = check->deferred; entry; entry = entry->next) {
+        if (!entry->is_reported && slot-- == 0) {
+            return entry->finding;
+        }
+    }
+    return NULL;
+}
+
+const struct check_finding *check_deferred_at(const struct check *check, uint32_t slot)
 {
     const struct check_deferred *entry = check->deferred;
     for (; entry && slot > 0; slot--) {

@@ -16,6 +16,8 @@ void check_deferred_annotate(const struct check *check, struct check_finding *fi
 void check_deferred_conclude(struct check *check);
 /* Afterwards, the findings that another one has reduced to notes, from slot 0 until NULL. They are borrowed. */
 const struct check_finding *check_deferred_unreported(const struct check *check, uint32_t slot);
+/* The first finding of every rule, reported or not, by time; from slot 0 until NULL. They are borrowed. */
+const struct check_finding *check_deferred_at(const struct check *check, uint32_t slot);
 void check_deferred_reset(struct check *check);
 /* For checks outside this folder: adds one to check_armed. */
 void check_examined(struct check *check, enum check_judge checker);

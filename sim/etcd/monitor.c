@@ -80,7 +80,8 @@ static void see_status(struct server_node *node, const struct wire_response *res
 {
     /* A snapshot advances the applied index that the API reports only with the next entry. */
     raft_index installed = ((const struct etcd_member *)node->driver_state)->log.snapshot_index;
-    node->status.applied = response->applied > installed ? response->applied : installed;
+    server_saw_applied(node, response->applied > installed ? response->applied : installed,
+                       response->revision);
     node->status.database_bytes = response->hash;
     check_rules_applied(etcd_rules(node), node->machine->number, response->applied);
     server_saw_commit(node, (raft_index)response->result.count);

@@ -89,6 +89,21 @@ bool linux_lock_sites_visit_one(struct linux_kernel *kernel, const char *host_pa
 /* Lets all go on that wait at a site, or at the function whose `name` is this pointer. */
 void linux_lock_sites_end_holds(struct linux_kernel *kernel, const void *description);
 
+/* --- while the host is asked about a pass of an instruction, or the entry of a function --- */
+
+struct linux_passer_place {
+    uint64_t address; /* The instruction's, in the process. */
+    uint64_t stack_pointer;
+};
+
+typedef void (*linux_passer_visitor)(void *context, const struct linux_code *code,
+                                     struct linux_passer_place place);
+
+/* Visits the program of the thread that is passing, if that is a file of the host. */
+void linux_passer_visit(struct linux_kernel *kernel, linux_passer_visitor visit, void *context);
+/* Reads a word of that thread's memory. */
+bool linux_passer_read(const struct linux_kernel *kernel, uint64_t address, uint64_t *word);
+
 /* --- for a visitor --- */
 
 /* Has the process passed the site since the last call for it? The first call returns false. */

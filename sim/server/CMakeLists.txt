@@ -44,6 +44,7 @@ add_library(faultline_server STATIC
     host/dependencies.c
     host/file_hash.c
     host/functions.c
+    host/held_stacks.c
     host/identity.c
     host/images.c
     host/inputs.c

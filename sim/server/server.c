@@ -9,6 +9,7 @@
 #include "sim/server/apps/workspace.h"
 #include "sim/server/containers/services.h"
 #include "sim/server/host/functions.h"
+#include "sim/server/host/held_stacks.h"
 #include "sim/server/host/identity.h"
 #include "sim/server/host/images.h"
 #include "sim/server/host/lock_sites.h"
@@ -144,6 +145,7 @@ static void close_target(struct sim_target *target)
     server_baseline_free(server);
     server_functions_free(server);
     server_lock_sites_free(server);
+    server_held_stacks_free(server);
     server_go_functions_free(server);
     server_arguments_release(&server->optional_calls);
     server_arguments_release(&server->learned_calls);

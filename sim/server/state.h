@@ -40,8 +40,9 @@ struct server {
     struct server_arguments learned_calls; /* Further ones, despite which members served in the first boot. */
     const struct server_observer *observer; /* May be NULL. */
     struct server_inputs inputs;
-    struct server_functions *functions;   /* NULL until needed. */
-    struct server_lock_sites *lock_sites; /* Likewise. */
+    struct server_functions *functions;    /* NULL until needed. */
+    struct server_lock_sites *lock_sites;  /* Likewise. */
+    struct server_go_program *go_programs; /* Likewise. */
     struct server_go_function *go_functions;
     struct server_baseline *baseline; /* NULL without a first boot. */
     bool borrows_baseline;
@@ -281,6 +282,7 @@ void server_saw_identity(struct server_node *node, uint64_t cluster_id, raft_id 
 void server_saw_role(struct server_node *node, enum raft_role role, raft_term term, raft_id leader);
 void server_saw_vote(struct server_node *node, raft_term term, raft_id vote);
 void server_saw_commit(struct server_node *node, raft_index index);
+void server_saw_applied(struct server_node *node, raft_index index, int64_t revision);
 void server_saw_entry(struct server_node *node, raft_index index, raft_term term);
 void server_saw_configuration(struct server_node *node, const struct raft_conf_state *configuration);
 void server_saw_members(struct server_node *node, const struct wire_response *response);

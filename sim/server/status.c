@@ -16,6 +16,7 @@
 #include "sim/server/members/members.h"
 #include "sim/server/roles.h"
 #include "sim/target/hooks.h"
+#include "sim/trace/facts.h"
 
 #include <stdlib.h>
 
@@ -132,6 +133,19 @@ void server_saw_commit(struct server_node *node, raft_index index)
         sim_emit(node->world, SIM_EVENT_COMMIT, node->machine->number, (uint64_t[]){index});
         sim_machine_notice(node->machine, SIM_VERB_COMMIT, 0, 0, index);
     }
+}
+
+void server_saw_applied(struct server_node *node, raft_index index, int64_t revision)
+{
+    const struct sim_fact_sink *facts = node->world->recorder.facts;
+    if (facts && index != node->status.applied) {
+        struct sim_applied applied = {.index = index, .revision = revision};
+        if (index < node->term_count) {
+            applied.term = node->terms[index];
+        }
+        facts->applied(facts->context, node->world->now_ns, node->machine->number, applied);
+    }
+    node->status.applied = index;
 }
 
 void server_saw_entry(struct server_node *node, raft_index index, raft_term term)

@@ -62,6 +62,7 @@ struct sim_event {
     struct base_bytes text; /* Borrowed for the call. */
 };
 
+struct sim_fact_sink;
 struct sim_listener;
 struct sim_recorder;
 struct raft_conf_state;
@@ -161,6 +162,7 @@ struct sim_recorder {
     bool has_detailed_roles;
     struct sim_cause cause;              /* Stale for a detail. */
     const struct sim_listener *listener; /* Internal: see sim/trace/listener.h. */
+    const struct sim_fact_sink *facts;   /* Internal: see sim/trace/facts.h. */
 };
 
 void sim_recorder_init(struct sim_recorder *recorder, uint64_t seed);

@@ -4,6 +4,7 @@
 #include "sim/base/environment.h"
 #include "sim/base/text.h"
 #include "sim/trace/details.h"
+#include "sim/trace/facts.h"
 #include "sim/world/inside.h"
 
 enum { PATH_BYTES = 320 };
@@ -50,16 +51,19 @@ static void name_lost(void *context, const char *name, bool is_on_volume)
 {
     const struct sim_machine *machine = context;
     const struct sim_world *world = machine->world;
-    if (!sim_details_are_wanted(&world->recorder)) {
-        return;
-    }
-
+    const struct sim_fact_sink *facts = world->recorder.facts;
     char path[PATH_BYTES] = "";
     sim_append_disk_path(path, sizeof path, machine, name, is_on_volume);
-    sim_details_record(&world->recorder, (struct sim_event){.time_ns = world->now_ns,
-                                                            .kind = SIM_EVENT_NAME_LOST,
-                                                            .machine = machine->number,
-                                                            .text = base_bytes_of(path)});
+    if (facts) {
+        facts->name_lost(facts->context, world->now_ns, machine->number, path);
+    }
+
+    if (sim_details_are_wanted(&world->recorder)) {
+        sim_details_record(&world->recorder, (struct sim_event){.time_ns = world->now_ns,
+                                                                .kind = SIM_EVENT_NAME_LOST,
+                                                                .machine = machine->number,
+                                                                .text = base_bytes_of(path)});
+    }
 }
 
 const struct sim_disk_narrator sim_machine_disk_narrator = {is_listening, name_lost};

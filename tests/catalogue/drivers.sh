@@ -113,9 +113,9 @@ on_kv 2 'expected one that no other entry has' cause
 : >known_bugs.lua
 on_kv 2 'expected the file to return a list of bugs' cause
 
-for name in dqlite galera hashicorp mariadb nats redis zookeeper; do
+for name in dqlite galera hashicorp mariadb nats ovsdb redis zookeeper; do
     cp "$root/scenarios/servers/$name/known_bugs.lua" "${name}_bugs.lua"
 done
-cp "$here/driver_conditions.lua" "$here/made_up.lua" .
+cp "$here/driver_conditions.lua" "$here/made_up.lua" "$root/sim/script/catalogue/queries.lua" .
 gives 0 ' held, 0 did not' run driver_conditions.lua
 finish

@@ -120,6 +120,6 @@ test_case "a condition sees a grant that went through the gateway"
 on_etcd 0 '^  #21845: ' run "$here/gateway-grant.lua" --known shipped
 
 test_case "conditions"
-cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" "$here/made_up.lua" .
+cp -r "$root"/scenarios/servers/etcd/causes* "$here/conditions.lua" "$here/made_up.lua" "$root/sim/script/catalogue/queries.lua" .
 gives 0 ' held, 0 did not' run conditions.lua
 finish

@@ -1,4 +1,6 @@
 -- Builds made-up runs, as the conditions of a catalogue receive them.
+local queries = require "queries" -- A copy of sim/script/catalogue/queries.lua.
+
 local made_up = {}
 
 ---@param name string
@@ -22,6 +24,7 @@ function made_up.run_of(finding, events, time)
     end
     return found
   end
+  for name, method in pairs(queries.methods) do run[name] = method end
   return run
 end
 
@@ -33,6 +36,7 @@ end
 function made_up.event(time, machine, kind, fields)
   fields = fields or {}
   fields.time, fields.machine, fields.kind = time, machine, kind
+  fields.stack = fields.stack or fields.held_in
   return fields
 end
 
@@ -48,6 +52,16 @@ function made_up.log(time, member, text) return made_up.event(time, member, "log
 ---@return table
 function made_up.leads(time, member, term)
   return made_up.event(time, member, "role", { role_name = "leader", term = term })
+end
+
+---@param result any of a cause with scopes
+---@return string damaged such as "cluster", "m1 m2" or "key a"; "" for nothing
+function made_up.damaged(result)
+  local names = {}
+  for i, damage in ipairs(result and (result.since and { result } or result) or {}) do
+    names[i] = damage.cluster and "cluster" or damage.key and "key " .. damage.key or damage.member or damage.lease
+  end
+  return table.concat(names, " ")
 end
 
 return made_up

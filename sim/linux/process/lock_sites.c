@@ -288,6 +288,30 @@ bool linux_lock_sites_visit_one(struct linux_kernel *kernel, const char *host_pa
     return true;
 }
 
+void linux_passer_visit(struct linux_kernel *kernel, linux_passer_visitor visit, void *context)
+{
+    const struct linux_thread *thread = kernel->scheduler.current;
+    struct linux_node node;
+    if (!thread || linux_resolve(kernel, NULL, "/", thread->process->program, LINUX_FOLLOW, &node) < 0 ||
+        !runs_host_file(thread->process->memory, node.host_path)) {
+        return;
+    }
+
+    struct linux_memory *memory = thread->process->memory;
+    const struct user_regs_struct *registers = &thread->context.registers;
+    const struct linux_code code = {memory, node.host_path, linux_tracee_breakpoints(memory->tracee)->bias,
+                                    true};
+    /* The breakpoint's own byte has been executed. */
+    visit(context, &code, (struct linux_passer_place){registers->rip - 1, registers->rsp});
+}
+
+bool linux_passer_read(const struct linux_kernel *kernel, uint64_t address, uint64_t *word)
+{
+    const struct linux_thread *thread = kernel->scheduler.current;
+    assert(thread);
+    return linux_tracee_read(thread->process->memory->tracee, address, word, sizeof *word) == sizeof *word;
+}
+
 /* --- resting sites --- */
 
 static void wake_sites(struct linux_kernel *kernel, bool refills)

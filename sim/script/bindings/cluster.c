@@ -4,6 +4,7 @@
 
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/api.h"
+#include "sim/script/catalogue/reliance.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/strict/replies.h"
@@ -18,6 +19,7 @@
 struct script_run *script_cluster_self(lua_State *lua, const char *method)
 {
     (void)script_object_self(lua, &script_cluster_class, method);
+    script_reliance_use_members(lua);
     return script_run_check(lua, method);
 }
 

@@ -11,6 +11,7 @@
 #include "sim/script/bindings/files.h"
 #include "sim/script/bindings/processes.h"
 #include "sim/script/bindings/stopping.h"
+#include "sim/script/catalogue/reliance.h"
 #include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/diagnostics/slowdown.h"
 #include "sim/script/file.h"
@@ -241,6 +242,7 @@ static void get_member(lua_State *lua, const void *object, size_t field)
     struct script_run *run = script_run_check(lua, "a field of a member");
     struct sim_member_view view;
     sim_member_view(run->world, (sim_machine_number)member->head.number, field == FIELD_store_hash, &view);
+    script_reliance_use_members(lua);
     switch ((enum member_field)field) {
     case FIELD_id:
         push_count(lua, view.number);

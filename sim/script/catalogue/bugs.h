@@ -13,7 +13,8 @@ struct script_listed_bug {
     char *link;    /* "" if it has none. */
     char **claims; /* Those that it breaks. */
     size_t claim_count;
-    uint64_t checkers; /* Bits of those that it can trip. Results files do not keep them. */
+    uint64_t
+        checkers; /* Bits of those that it can trip, or 0 if it has scopes. Results files do not keep them. */
 };
 
 struct script_bugs {

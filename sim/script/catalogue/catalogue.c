@@ -5,6 +5,7 @@
 #include "sim/check/finding/anchor.h"
 #include "sim/check/finding/others.h"
 #include "sim/check/signature.h"
+#include "sim/script/catalogue/damage.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/catalogue/observations.h"
 #include "sim/script/modules.h"
@@ -27,6 +28,7 @@ struct request {
     const char *function;
     const struct script_evidence *evidence; /* Only for "identify". */
     struct check_finding *finding;          /* May be NULL. */
+    struct script_damages *damages;         /* For "identify"; may be NULL. */
 };
 
 /* A finding is named after the first bug that matches it. This operand lists the others, as in "#1, #2". */
@@ -85,6 +87,30 @@ static int set_resembles(lua_State *lua)
     return 0;
 }
 
+/* The next functions have the request as their upvalue. native.explains(damage) */
+static int explains(lua_State *lua)
+{
+    const struct request *request = lua_touserdata(lua, lua_upvalueindex(1));
+    const struct script_damage damage = script_damage_read(lua);
+    lua_pushboolean(lua, script_damage_explains(&damage, request->finding));
+    return 1;
+}
+
+/* native.add_damage(damage), for each one of a bug that matches. The finding shows the first that explains it. */
+static int add_damage(lua_State *lua)
+{
+    const struct request *request = lua_touserdata(lua, lua_upvalueindex(1));
+    const struct script_damage damage = script_damage_read(lua);
+    if (!check_finding_operand(request->finding, "damaged") &&
+        script_damage_explains(&damage, request->finding)) {
+        script_damage_describe(&damage, request->finding);
+    }
+    if (request->damages) {
+        script_damages_add(request->damages, damage);
+    }
+    return 0;
+}
+
 /* native.add_bug(id, title, fix, link, checkers, claim…) */
 static int add_bug(lua_State *lua)
 {
@@ -98,8 +124,9 @@ static int add_bug(lua_State *lua)
     return 0;
 }
 
-static void push_natives(lua_State *lua, struct check_finding *finding)
+static void push_natives(lua_State *lua, struct request *request)
 {
+    static const luaL_Reg on_request[] = {{"explains", explains}, {"add_damage", add_damage}, {NULL, NULL}};
     static const luaL_Reg on_finding[] = {{"matches", matches},
                                           {"set_bug", set_bug},
                                           {"add_match", add_match},
@@ -107,8 +134,10 @@ static void push_natives(lua_State *lua, struct check_finding *finding)
                                           {NULL, NULL}};
     const struct script_source *source = &sources.items[0];
     lua_newtable(lua);
-    lua_pushlightuserdata(lua, finding);
+    lua_pushlightuserdata(lua, request->finding);
     luaL_setfuncs(lua, on_finding, 1);
+    lua_pushlightuserdata(lua, request);
+    luaL_setfuncs(lua, on_request, 1);
     lua_pushcfunction(lua, add_bug);
     lua_setfield(lua, -2, "add_bug");
     script_field_text(lua, "system", covered->name);
@@ -143,8 +172,8 @@ static void push_run(lua_State *lua, const struct request *request)
 
 static int serve(lua_State *lua)
 {
-    const struct request *request = lua_touserdata(lua, 1);
-    push_natives(lua, request->finding);
+    struct request *request = lua_touserdata(lua, 1);
+    push_natives(lua, request);
     script_source_load(lua, &sources.items[0]);
     lua_call(lua, 0, 1);
     lua_setfield(lua, -2, "bugs");
@@ -152,8 +181,9 @@ static int serve(lua_State *lua)
     (void)lua_getfield(lua, -1, request->function);
     if (request->evidence) {
         push_run(lua, request);
+        script_evidence_push_facts(lua, request->evidence, request->finding->time_ns);
     }
-    lua_call(lua, request->evidence ? 1 : 0, 1);
+    lua_call(lua, request->evidence ? 2 : 0, 1);
     return 1;
 }
 
@@ -222,13 +252,14 @@ const struct script_bugs *script_catalogue_bugs(const struct sim_target *target)
     return script_catalogue_covers(target) ? &affecting : NULL;
 }
 
-void script_catalogue_identify(const struct script_evidence *evidence, struct check_finding *finding)
+void script_catalogue_identify(const struct script_evidence *evidence, struct check_finding *finding,
+                               struct script_damages *damages)
 {
     if (finding->bug.id) {
         return; /* It was identified when it occurred. */
     }
     char error[SCRIPT_TEXT_MAX];
-    char *result = call((struct request){"identify", evidence, finding}, error);
+    char *result = call((struct request){"identify", evidence, finding, damages}, error);
     if (!result) {
         check_finding_note(finding, "the catalogue failed: %s", error);
     }
@@ -263,6 +294,13 @@ void script_catalogue_copy_matches(struct check_finding *finding, const struct c
     const struct check_operand *others = check_finding_operand(origin, other_bugs);
     if (others) {
         set_other_bugs(finding, (const char *)others->bytes.data);
+    }
+
+    const struct check_operand *damaged = check_finding_operand(origin, "damaged");
+    if (damaged) {
+        check_finding_bytes(finding, "damaged", CHECK_OPERAND_TEXT, damaged->bytes);
+        check_finding_time(finding, "damaged_at",
+                           (uint64_t)check_finding_operand(origin, "damaged_at")->number);
     }
 }
 

@@ -10,6 +10,7 @@
 /* The name of the file, which lies beside the driver. */
 #define SCRIPT_CATALOGUE_FILE "known_bugs.lua"
 
+struct script_damages;
 struct script_evidence;
 
 /* Reads and validates the file, and applies it to the runs of this target and its copies. A process has one
@@ -23,8 +24,10 @@ void script_catalogue_share(const struct sim_target *target);
 bool script_catalogue_covers(const struct sim_target *target);
 /* The entries that affect the target's version, or all if that is unknown. NULL without a catalogue. */
 const struct script_bugs *script_catalogue_bugs(const struct sim_target *target);
-/* Sets the finding's `bug` if it matches or resembles an entry. Adds a note if a condition fails. */
-void script_catalogue_identify(const struct script_evidence *evidence, struct check_finding *finding);
+/* Sets the finding's `bug` if it matches or resembles an entry. Adds a note if a condition fails. Adds all that
+ * the matching bugs have damaged to `damages`, which may be NULL. */
+void script_catalogue_identify(const struct script_evidence *evidence, struct check_finding *finding,
+                               struct script_damages *damages);
 /* Whether the finding was identified as this bug, alone or among others. */
 bool script_catalogue_has_match(const struct check_finding *finding, const char *id);
 /* Gives a finding the bugs of the identified one from which it follows. */

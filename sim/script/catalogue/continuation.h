@@ -9,7 +9,7 @@
 struct script_continuation;
 
 /* Applies until it is freed. The other arguments must outlive it. Without a catalogue, `evidence` is NULL. */
-struct script_continuation *script_continuation_new(struct sim_world *world,
+struct script_continuation *script_continuation_new(const struct script_run *run,
                                                     const struct script_evidence *evidence,
                                                     const struct script_bugs *bugs,
                                                     struct script_reliance *take_reliance);

@@ -47,6 +47,18 @@ void script_field_id(lua_State *lua, const char *field, uint64_t id)
     }
 }
 
+void script_field_ids(lua_State *lua, const char *field, const struct raft_id_set *ids)
+{
+    lua_createtable(lua, (int)ids->count, 0);
+    for (uint32_t i = 0; i < ids->count; i++) {
+        char id[17];
+        (void)snprintf(id, sizeof id, "%" PRIx64, ids->ids[i]);
+        (void)lua_pushstring(lua, id);
+        lua_rawseti(lua, -2, (lua_Integer)i + 1);
+    }
+    lua_setfield(lua, -2, field);
+}
+
 void script_field_machine(lua_State *lua, const char *field, uint64_t machine)
 {
     if (machine != 0) {
@@ -129,14 +141,7 @@ static void set_parsed_number(void *lua, const char *name, uint64_t value)
 
 static void set_parsed_ids(void *lua, const char *name, const struct raft_id_set *value)
 {
-    lua_createtable(lua, (int)value->count, 0);
-    for (uint32_t i = 0; i < value->count; i++) {
-        char id[17];
-        (void)snprintf(id, sizeof id, "%" PRIx64, value->ids[i]);
-        (void)lua_pushstring(lua, id);
-        lua_rawseti(lua, -2, (lua_Integer)i + 1);
-    }
-    lua_setfield(lua, -2, name);
+    script_field_ids(lua, name, value);
 }
 
 void script_fields_of_line(lua_State *lua, sim_log_parser parse, const char *line)

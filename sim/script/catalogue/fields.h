@@ -16,6 +16,8 @@ void script_field_flag(lua_State *lua, const char *field, bool value);
 void script_field_seconds(lua_State *lua, const char *field, int64_t time_ns);
 /* In hexadecimal, as servers log it. 0 leaves it nil. */
 void script_field_id(lua_State *lua, const char *field, uint64_t id);
+/* A sorted list of such ids. */
+void script_field_ids(lua_State *lua, const char *field, const struct raft_id_set *ids);
 /* "m1", "c2" or the like. 0 leaves it nil. */
 void script_field_machine(lua_State *lua, const char *field, uint64_t machine);
 /* Each field that the parser finds in the line. Ids become a sorted list, in hexadecimal. */

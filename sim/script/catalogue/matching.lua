@@ -2,6 +2,7 @@
 -- Validates a catalogue of known bugs, lists it, and matches a failed run against it.
 local require = ...
 local native = require "native"
+local damage, queries = require "catalogue.damage", require "catalogue.queries"
 local bugs = native.bugs
 
 ---@class catalogue.bug
@@ -13,6 +14,7 @@ local bugs = native.bugs
 ---@field not_seen? string[] releases on which the reproductions hold, if the fix is unknown
 ---@field symptoms string[]
 ---@field consequences? string[]
+---@field scopes? string[] the kinds of things that `cause` can return as damaged
 ---@field breaks? string[]
 ---@field cause? fun(run: table): any
 ---@field reproductions? string[]
@@ -21,7 +23,7 @@ local bugs = native.bugs
 local FIELDS = {
   id = "string", title = "string", link = "string", since = "table", fixed = "table", symptoms = "table",
   consequences = "table", breaks = "table", cause = "function", reproductions = "table", detection = "string",
-  not_seen = "table",
+  not_seen = "table", scopes = "table",
 }
 local VERSION = "^%d+[%d.]*$"
 local RESEMBLED_MAX = 4
@@ -55,7 +57,8 @@ local function check_entry(bug)
   check(type(bug) == "table", bug, "entry", bug, "a table")
   for key, value in pairs(bug) do
     check(FIELDS[key], bug, "field", key,
-      "id, title, link, since, fixed, not_seen, symptoms, consequences, breaks, cause, reproductions or detection")
+      "id, title, link, since, fixed, not_seen, symptoms, scopes, consequences, breaks, cause, reproductions "
+      .. "or detection")
     check(type(value) == FIELDS[key], bug, key, value, "a " .. FIELDS[key])
   end
   check(bug.id and bug.id:find("^[%w#._-]+$") and #bug.id <= 40, bug, "id", bug.id, "1 to 40 letters, digits or #._-")
@@ -64,6 +67,12 @@ local function check_entry(bug)
   check(bug.symptoms and bug.symptoms[1], bug, "symptoms", nil, "at least one signature")
   for _, field in ipairs { "since", "fixed", "not_seen" } do
     check_list(bug, field, function(text) return text:find(VERSION) end, 'a version such as "3.5.0"')
+  end
+  if bug.scopes then
+    check_list(bug, "scopes", damage.is_scope, "key, lease, watch, member or cluster")
+    check(bug.scopes[1], bug, "scopes", nil, "at least one scope")
+    check(bug.cause, bug, "cause", nil, "a function that returns the damage, because the entry has scopes")
+    check(not bug.consequences, bug, "consequences", bug.consequences, "none, because scopes replace them")
   end
   check_list(bug, "breaks", function(text) return text ~= "" end, "the id of a claim")
   check_list(bug, "reproductions", function(text) return text ~= "" end, "a file name")
@@ -160,55 +169,6 @@ local function any_matches(patterns)
   return false
 end
 
----@param event table
----@param filter? string|table a pattern for its text, or values of its fields
----@return boolean
-local function passes(event, filter)
-  if type(filter) ~= "table" then return not filter or event.text:find(filter) ~= nil end
-  for field, value in pairs(filter) do
-    if event[field] ~= value then return false end
-  end
-  return true
-end
-
----@type fun(events: table[], filter?: string|table, machine?: string): table[] a new list, which a cause may change
-local function filtered(events, filter, machine)
-  local found = {}
-  for _, event in ipairs(events) do
-    if (not machine or event.machine == machine) and passes(event, filter) then found[#found + 1] = event end
-  end
-  return found
-end
-
----Adds `run:select`, and joins the events of each call.
----@param run table
-local function prepare(run)
-  local by_kind, calls, latest_reply = {}, {}, {}
-  for _, event in ipairs(run.events) do
-    local list = by_kind[event.kind] or {}
-    by_kind[event.kind], list[#list + 1] = list, event
-    if event.kind == "receive stream" then
-      latest_reply[event.machine] = event
-    elseif event.kind == "invoke" then
-      calls[event.call] = event
-    elseif event.kind == "return" and calls[event.call] then
-      local reply = latest_reply[event.machine]
-      calls[event.call].reply, event.member = event, reply and reply.time == event.time and reply.from or nil
-    end
-  end
-
-  -- A cause may repeat a pattern for each of thousands of events, and a log may have 100,000 lines.
-  local by_pattern = {}
-  function run:select(kind, filter, machine)
-    local events = by_kind[kind]
-    if not events or type(filter) ~= "string" then return filtered(events or {}, filter, machine) end
-
-    local key = kind .. "\n" .. filter
-    by_pattern[key] = by_pattern[key] or filtered(events, filter)
-    return filtered(by_pattern[key], nil, machine)
-  end
-end
-
 ---A run with an upgrade has more versions than the one that it started with.
 ---@param run table
 ---@return string[]
@@ -223,32 +183,60 @@ end
 
 ---@param bug catalogue.bug
 ---@param run table
+---@param damages catalogue.damage[]
 ---@return string
-local function why_unmatched(bug, run)
+local function why_unmatched(bug, run, damages)
   if not bug.cause then return "symptom only" end
   if not run.events then return "run too long to tell" end
+  if damages[1] then return "outside its damage" end
   return "cause not seen"
 end
+
+---@param bug catalogue.bug
+---@param run table
+---@param is_affected boolean
+---@return boolean explains the bug's cause was seen, and the finding can follow from it
+---@return catalogue.damage[]
+local function look_for_cause(bug, run, is_affected)
+  if not (run.events and bug.cause) then return false, {} end
+  if not bug.scopes then return (run.has_symptom or any_matches(bug.consequences)) and bug.cause(run), {} end
+  if not (is_affected or run.has_symptom) then return false, {} end
+
+  local damages = damage.read(bug.cause(run), bug.scopes, function(is_good, ...) check(is_good, bug, ...) end)
+  for _, one in ipairs(damages) do
+    if native.explains(one) then return true, damages end
+  end
+  return false, damages
+end
+
+---@type fun(a: { order: integer }, b: { order: integer }): boolean
+local function is_earlier(a, b) return a.order < b.order end
 
 local catalogue = {}
 
 ---@param run table
-function catalogue.identify(run)
-  if run.events then prepare(run) end
-  local versions, matches, resembled = versions_of(run), {}, {}
+---@param facts table[]
+function catalogue.identify(run, facts)
+  if run.events then queries.add(run, facts) end
+  local versions, matches, all_damages, resembled = versions_of(run), {}, {}, {}
   for index, bug in ipairs(bugs) do
     local has_symptom, reason = any_matches(bug.symptoms), doubt(bug, versions)
-    local is_possible = has_symptom or any_matches(bug.consequences)
-    local has_cause = is_possible and run.events and bug.cause and bug.cause(run)
+    run.has_symptom = has_symptom
+    local has_cause, damages = look_for_cause(bug, run, not reason)
     if has_cause and not reason then
-      matches[#matches + 1] = bug
+      -- A bug that is known to have this symptom names the finding before one that only may have led to it.
+      table.insert(matches, { bug = bug, order = (bug.scopes and not has_symptom and #bugs or 0) + index })
+      table.move(damages, 1, #damages, #all_damages + 1, all_damages)
     elseif has_symptom or has_cause then
       local rank = (has_cause and 0 or 2) + (reason and 1 or 0)
-      reason = reason or why_unmatched(bug, run)
+      reason = reason or why_unmatched(bug, run, damages)
       resembled[#resembled + 1] = { order = rank * #bugs + index, text = ("%s (%s)"):format(bug.id, reason) }
     end
   end
 
+  table.sort(matches, is_earlier)
+  for i, match in ipairs(matches) do matches[i] = match.bug end
+  for _, one in ipairs(all_damages) do native.add_damage(one) end
   if #matches > 0 then
     local other_ids = {}
     for i = 2, #matches do
@@ -258,7 +246,7 @@ function catalogue.identify(run)
     return native.set_bug(matches[1].id, matches[1].title, fix_text(matches[1]), table.concat(other_ids, ", "))
   end
 
-  table.sort(resembled, function(a, b) return a.order < b.order end)
+  table.sort(resembled, is_earlier)
   local texts = {}
   for i = 1, math.min(#resembled, RESEMBLED_MAX) do texts[i] = resembled[i].text end
   local rest = #resembled > #texts and (" and %d more"):format(#resembled - #texts) or ""
@@ -283,7 +271,7 @@ end
 function catalogue.export()
   for _, bug in ipairs(bugs) do
     if not (own_version and exemption(bug, own_version)) then
-      local checkers = checkers_of(bug.symptoms) | checkers_of(bug.consequences)
+      local checkers = bug.scopes and 0 or checkers_of(bug.symptoms) | checkers_of(bug.consequences)
       native.add_bug(bug.id, bug.title, fix_text(bug), bug.link or "", checkers, table.unpack(bug.breaks or {}))
     end
   end

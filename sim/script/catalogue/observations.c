@@ -5,8 +5,10 @@
 #include "core/raft/types.h"
 #include "core/wire/auth.h"
 #include "core/wire/wire.h"
+#include "sim/check/deferred.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/state.h"
+#include "sim/trace/facts.h"
 #include "sim/world/options.h"
 
 #include <assert.h>
@@ -15,6 +17,9 @@
 
 /* As Lua tables, so many events stay within a script's memory. */
 enum { ITEMS_MAX = 200 * 1000, BYTES_MAX = 64 * 1024 * 1024, TEXT_BYTES = 1024, KEY_BYTES = 256 };
+
+/* Later holds have only their innermost function. */
+enum { STACK_BYTES_MAX = 8 * 1024 * 1024 };
 
 /* Shorter disk operations are too many to keep, and delay no timer much. */
 enum { SLOW_DISK_NS = 50 * 1000 * 1000 };
@@ -33,14 +38,32 @@ struct kept {
     struct base_bytes fault; /* Its name, which unlike the line is part of the digest. */
     int64_t span_ns;
     struct base_bytes held_in;
-    uint64_t lease_id;  /* That a request names, or a reply confirms; else 0. */
-    uint64_t member_id; /* That a request names; else 0. */
+    struct base_bytes stack; /* As in sim_fact_sink. */
+    struct raft_conf_state *configuration;
+    struct base_bytes path; /* The file that has lost bytes. */
+    int64_t ttl_s;          /* That a reply confirms. */
+    uint64_t lease_id;      /* That a request names, or a reply confirms; else 0. */
+    uint64_t member_id;     /* That a request names; else 0. */
     int64_t compact_revision;
     struct wire_auth_change *permission;
 };
 
+/* Facts stay apart from the events, whose list and limits users' conditions rely on. */
+struct fact {
+    struct fact *next;
+    uint64_t time_ns;
+    uint32_t machine;
+    struct base_bytes lost_name; /* Empty if the fact is `applied`. */
+    struct sim_applied applied;
+};
+
 struct script_evidence {
     struct sim_sink sink;
+    struct sim_fact_sink fact_sink;
+    const struct check *check;
+    struct fact *first_fact, **fact_end;
+    struct base_bytes next_stack; /* For the hold whose event follows. */
+    size_t stack_bytes;
     struct base_arena arena;
     struct kept *first, **end;
     size_t item_count; /* Events and operations. */
@@ -184,11 +207,19 @@ static void take(void *context, const struct sim_event *event)
     }
     if (recorder->held_in && recorder->span_ns > 0) {
         kept->held_in = keep(evidence, base_bytes_of(recorder->held_in), KEY_BYTES);
+        kept->stack = evidence->next_stack;
+        evidence->next_stack = (struct base_bytes){0};
     }
     if (event->kind == SIM_EVENT_INVOKE && recorder->asked) {
         keep_request(evidence, kept, recorder->asked);
     } else if (event->kind == SIM_EVENT_RETURN && recorder->answer && recorder->answer->ttl_s > 0) {
         kept->lease_id = (uint64_t)recorder->answer->lease;
+        kept->ttl_s = recorder->answer->ttl_s;
+    } else if (event->kind == SIM_EVENT_CONFIGURATION && recorder->configuration) {
+        kept->configuration = base_arena_alloc(&evidence->arena, sizeof *kept->configuration);
+        *kept->configuration = *recorder->configuration;
+    } else if (event->kind == SIM_EVENT_DISK_LOST && recorder->words) {
+        kept->path = base_arena_copy(&evidence->arena, base_bytes_of(recorder->words));
     } else if (event->kind == SIM_EVENT_REVOCATION) {
         kept->lease_id = event->fields[0];
     } else if (event->kind == SIM_EVENT_FAULT) {
@@ -215,11 +246,43 @@ static void take_observed(void *context, uint64_t time_ns, const struct wire_req
     keep_request(evidence, kept, request);
 }
 
+static void add_fact(struct script_evidence *evidence, struct fact fact)
+{
+    if (!is_full(evidence)) {
+        fact.lost_name = base_arena_copy(&evidence->arena, fact.lost_name);
+        struct fact *own = *evidence->fact_end = base_arena_alloc(&evidence->arena, sizeof *own);
+        *own = fact;
+        evidence->fact_end = &own->next;
+    }
+}
+
+static void take_lost_name(void *context, uint64_t time_ns, uint32_t machine, const char *path)
+{
+    add_fact(context,
+             (struct fact){.time_ns = time_ns, .machine = machine, .lost_name = base_bytes_of(path)});
+}
+
+static void take_applied(void *context, uint64_t time_ns, uint32_t machine, struct sim_applied applied)
+{
+    add_fact(context, (struct fact){.time_ns = time_ns, .machine = machine, .applied = applied});
+}
+
+static void take_stack(void *context, const char *functions)
+{
+    struct script_evidence *evidence = context;
+    if (!is_full(evidence) && evidence->stack_bytes < STACK_BYTES_MAX) {
+        evidence->next_stack = base_arena_copy(&evidence->arena, base_bytes_of(functions));
+        evidence->stack_bytes += evidence->next_stack.size;
+    }
+}
+
 struct script_evidence *script_evidence_new(bool is_native)
 {
     struct script_evidence *evidence = base_zalloc(&script_memory, sizeof *evidence);
     evidence->sink = (struct sim_sink){.context = evidence, .event = take};
+    evidence->fact_sink = (struct sim_fact_sink){evidence, take_lost_name, take_applied, take_stack};
     evidence->end = &evidence->first;
+    evidence->fact_end = &evidence->first_fact;
     base_arena_init(&evidence->arena, &script_memory);
     evidence->is_native = is_native;
     return evidence;
@@ -230,9 +293,12 @@ bool script_evidence_is_native(const struct script_evidence *evidence)
     return evidence->is_native;
 }
 
-void script_evidence_listen(struct script_evidence *evidence, struct sim_recorder *recorder)
+void script_evidence_listen(struct script_evidence *evidence, struct sim_recorder *recorder,
+                            const struct check *check)
 {
     assert(!evidence->sink.recorder);
+    evidence->check = check;
+    recorder->facts = &evidence->fact_sink;
     sim_recorder_add(recorder, &evidence->sink);
     recorder->observed = take_observed;
     recorder->observed_context = evidence;
@@ -245,6 +311,7 @@ void script_evidence_free(struct script_evidence *evidence)
     }
     struct sim_recorder *recorder = evidence->sink.recorder;
     if (recorder && recorder->observed_context == evidence) {
+        recorder->facts = NULL;
         recorder->observed = NULL;
         recorder->observed_context = NULL;
     }
@@ -338,6 +405,17 @@ static void push_event(lua_State *lua, const struct sim_recorder *recorder, cons
     }
     if (kept->held_in.size > 0) {
         script_field_bytes(lua, "held_in", kept->held_in);
+        script_field_bytes(lua, "stack", kept->stack.size > 0 ? kept->stack : kept->held_in);
+    }
+    if (kept->path.size > 0) {
+        script_field_bytes(lua, "path", kept->path);
+    }
+    if (kept->ttl_s > 0) {
+        script_field_integer(lua, "ttl", kept->ttl_s);
+    }
+    if (kept->configuration) {
+        script_field_ids(lua, "voter_ids", &kept->configuration->voters);
+        script_field_ids(lua, "learner_ids", &kept->configuration->learners);
     }
     if (kept->fault.size > 0) {
         script_field_bytes(lua, "fault", kept->fault);
@@ -379,6 +457,53 @@ void script_evidence_push(lua_State *lua, const struct script_evidence *evidence
             if (parse && kept->event.kind == SIM_EVENT_LOG) {
                 set_parsed_fields(lua, parse, kept->event.text);
             }
+            lua_rawseti(lua, -2, ++count);
+        }
+    }
+}
+
+static void push_fact(lua_State *lua, const struct fact *fact)
+{
+    lua_newtable(lua);
+    script_field_seconds(lua, "time", (int64_t)fact->time_ns);
+    script_field_machine(lua, "machine", fact->machine);
+    if (fact->lost_name.size > 0) {
+        script_field_text(lua, "kind", "name lost");
+        script_field_bytes(lua, "text", fact->lost_name);
+        script_field_bytes(lua, "path", fact->lost_name);
+        return;
+    }
+
+    script_field_text(lua, "kind", "applied");
+    script_field_text(lua, "text", "");
+    script_field_integer(lua, "index", (lua_Integer)fact->applied.index);
+    script_field_integer(lua, "term", (lua_Integer)fact->applied.term);
+    script_field_integer(lua, "revision", fact->applied.revision);
+}
+
+static void push_breach(lua_State *lua, const struct check_finding *breach)
+{
+    lua_newtable(lua);
+    script_field_seconds(lua, "time", (int64_t)breach->time_ns);
+    script_field_machine(lua, "machine", breach->machine);
+    script_field_text(lua, "kind", "breach");
+    script_field_text(lua, "text", breach->rule);
+}
+
+void script_evidence_push_facts(lua_State *lua, const struct script_evidence *evidence, uint64_t until_ns)
+{
+    lua_Integer count = 0;
+    lua_newtable(lua);
+    for (const struct fact *fact = evidence->first_fact; fact && fact->time_ns <= until_ns;
+         fact = fact->next) {
+        push_fact(lua, fact);
+        lua_rawseti(lua, -2, ++count);
+    }
+
+    const struct check_finding *breach = NULL;
+    for (uint32_t slot = 0; evidence->check && (breach = check_deferred_at(evidence->check, slot)); slot++) {
+        if (breach->time_ns <= until_ns) {
+            push_breach(lua, breach);
             lua_rawseti(lua, -2, ++count);
         }
     }

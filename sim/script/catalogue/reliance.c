@@ -19,6 +19,7 @@ enum use_kind {
     USE_OPERATION,  /* Of a workload or a driver. */
     USE_PROGRAM,    /* Its output, state or files. */
     USE_TASK,       /* The uses of another task. */
+    USE_MEMBERS,    /* The state of the cluster or of a member. Only damage to a member concerns it. */
 };
 
 struct use {
@@ -207,6 +208,14 @@ void script_reliance_use_program(lua_State *lua, sim_machine_number machine)
 void script_reliance_use_task(lua_State *lua, const struct script_task *task)
 {
     use_object(lua, (struct use){.kind = USE_TASK, .object = task->number});
+}
+
+void script_reliance_use_members(lua_State *lua)
+{
+    const struct script_run *run = script_state_of(lua)->run;
+    if (run && run->reliance && check_first_known(sim_world_check(run->world))) {
+        use_object(lua, (struct use){.kind = USE_MEMBERS});
+    }
 }
 
 void script_reliance_observe(struct script_reliance *reliance, sim_machine_number machine,
@@ -405,7 +414,8 @@ bool script_reliance_explains(struct script_reliance *reliance, struct script_kn
     bool has_use = false;
     for (size_t i = 0; i < reliance->script.count; i++) {
         const struct use *use = &reliance->script.items[i];
-        if (!use->is_in_slice || use->kind == USE_TASK) { /* The task's own uses are in the slice too. */
+        /* A task's own uses are in the slice too. */
+        if (!use->is_in_slice || use->kind == USE_TASK || use->kind == USE_MEMBERS) {
             continue;
         }
         if (!(use->kind == USE_PROGRAM ? is_program_explained(reliance, use->object) : use->is_explained)) {
@@ -414,4 +424,21 @@ bool script_reliance_explains(struct script_reliance *reliance, struct script_kn
         has_use = true;
     }
     return has_use && !reliance->is_slice_partial;
+}
+
+bool script_reliance_may_need_members(const struct script_reliance *reliance)
+{
+    bool has_request = false;
+    bool has_state = false;
+    for (size_t i = 0; i < reliance->script.count; i++) {
+        const struct use *use = &reliance->script.items[i];
+        if (use->is_in_slice && use->kind == USE_PROGRAM) {
+            return true;
+        }
+        has_state |= use->is_in_slice && use->kind == USE_MEMBERS;
+        has_request |= use->is_in_slice && use->kind != USE_MEMBERS && use->kind != USE_TASK;
+    }
+
+    /* Every client comes from the cluster, so beside a request that use means nothing. */
+    return has_state && !has_request;
 }

@@ -21,6 +21,8 @@ void script_reliance_use_program(lua_State *lua, sim_machine_number machine);
 void script_reliance_use_tool(lua_State *lua, sim_machine_number machine, uint64_t started_ns);
 /* It gets the results of that task's requests. */
 void script_reliance_use_task(lua_State *lua, const struct script_task *task);
+/* It looks at the state of the cluster or of a member. */
+void script_reliance_use_members(lua_State *lua);
 /* An application or a tool makes this request. */
 void script_reliance_observe(struct script_reliance *reliance, sim_machine_number machine,
                              const struct wire_request *request);
@@ -42,5 +44,7 @@ bool script_reliance_explains(struct script_reliance *reliance, struct script_kn
 /* The same for the requests of the programs on this machine. */
 bool script_reliance_explains_program(struct script_reliance *reliance, sim_machine_number machine,
                                       struct script_known_findings findings);
+/* Whether that failure may depend on a member being up and sound. Without a trace, it returns false. */
+bool script_reliance_may_need_members(const struct script_reliance *reliance);
 
 #endif

@@ -23,7 +23,7 @@ void script_unmask(const struct script_run *run, const struct script_evidence *e
         struct check_finding *copy = check_finding_copy(broken);
         check_finding_hide_environment(copy);
         if (evidence) {
-            script_catalogue_identify(evidence, copy);
+            script_catalogue_identify(evidence, copy, NULL);
         }
         if (!check_known_accepts(known, copy, &subject)) {
             check_finding_note(copy, "the run also had a known finding of the %s checker",

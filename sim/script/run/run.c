@@ -148,12 +148,12 @@ static int set_up(lua_State *lua)
         run->log_tail = script_log_tail_new(sim_world_recorder(run->world));
     }
     if (setup->evidence) {
-        script_evidence_listen(setup->evidence, sim_world_recorder(run->world));
+        script_evidence_listen(setup->evidence, sim_world_recorder(run->world), sim_world_check(run->world));
     }
     if (script_target(lua)->checks.known) {
         run->reliance = script_reliance_new(run, setup->is_traced);
-        run->continuation = script_continuation_new(run->world, setup->evidence,
-                                                      script_catalogue_bugs(script_target(lua)), run->reliance);
+        run->continuation = script_continuation_new(run, setup->evidence,
+                                                    script_catalogue_bugs(script_target(lua)), run->reliance);
     }
     const struct script_scenario *scenario = run->scenario;
     check_set_subject(sim_world_check(run->world),
@@ -383,7 +383,7 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     script_recording_end(&run);
     script_trial_record(&run);
     if (setup.evidence && out->verdict == SCRIPT_VIOLATED) {
-        script_catalogue_identify(setup.evidence, out->finding);
+        script_catalogue_identify(setup.evidence, out->finding, NULL);
         check_finding_render(out->finding, &out->violation);
     }
     const struct sim_target *target = sim_target_or_default(script_file_target(file));

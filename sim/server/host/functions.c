@@ -5,6 +5,7 @@
 #include "sim/base/exhaustion.h"
 #include "sim/base/memory.h"
 #include "sim/server/host/active_holds.h"
+#include "sim/server/host/held_stacks.h"
 #include "sim/server/host/sites.h"
 #include "sim/server/state.h"
 #include "sim/world/programs/processes.h"
@@ -144,6 +145,7 @@ static bool entered(void *context, const char *name, uint64_t *hold_ns)
                                (struct server_active_hold){
                                    .description = name, .name = name, .is_function = true, .is_go = true},
                                *hold_ns);
+        server_held_stack_record(node);
         node->world->recorder.span_ns = (int64_t)*hold_ns;
         node->world->recorder.held_in = name;
         sim_emit_text(node->world, SIM_EVENT_NOTE, node->machine->number, NULL, base_bytes_of(text));

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/evidence.h"
 #include "sim/server/host/active_holds.h"
+#include "sim/server/host/held_stacks.h"
 #include "sim/server/host/site_points.h"
 #include "sim/server/host/sites.h"
 #include "sim/server/state.h"
@@ -69,6 +70,9 @@ static bool will_hold(void *context, const struct linux_site_state *state)
     }
     (void)snprintf(text, sizeof text, "a %s is held for %.4g %s at %s", site->is_go ? "goroutine" : "thread",
                    length, unit, site->name);
+    if (site->is_go) {
+        server_held_stack_record(node);
+    }
     node->world->recorder.held_in = site->function;
     sim_lock_hold_begin(node->machine, state->hold.hold_ns, text);
     node->world->recorder.held_in = NULL;

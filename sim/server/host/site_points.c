@@ -5,6 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/server/host/active_holds.h"
+#include "sim/server/host/held_stacks.h"
 #include "sim/server/host/lock_sites.h"
 #include "sim/server/host/sites.h"
 #include "sim/server/state.h"
@@ -233,6 +234,9 @@ static void begin_hold(struct server_node *node, const struct symbols_lock_site 
                    site->is_go ? "goroutine" : "thread", is_after ? "after" : "at", site->name,
                    site->function, length);
 
+    if (site->is_go) {
+        server_held_stack_record(node);
+    }
     node->world->recorder.held_in = site->function;
     sim_lock_hold_begin(node->machine, hold_ns, text);
     node->world->recorder.held_in = NULL;

@@ -1,0 +1,13 @@
+/* Tells a catalogue of known bugs which functions a held goroutine is in. */
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef SIM_SERVER_HOST_HELD_STACKS_H
+#define SIM_SERVER_HOST_HELD_STACKS_H
+
+struct server;
+struct server_node;
+
+/* Call while the kernel asks about a goroutine's hold, just before that hold's event. */
+void server_held_stack_record(struct server_node *node);
+void server_held_stacks_free(struct server *server);
+
+#endif
