@@ -4,6 +4,8 @@ local made_up = require "made_up"
 
 local case, event, leads, log, run_of = made_up.case, made_up.event, made_up.leads, made_up.log, made_up.run_of
 
+local damaged = made_up.damaged
+
 local function parsed(time, member, reports, fields)
   fields.reports, fields.text = reports, ""
   return event(time, member, "log", fields)
@@ -207,6 +209,34 @@ case("a follower's lessor counts down a lease that was granted after its term", 
   expect(not causes.promotion_after_demotion(revoked(4, 6)))
 end)
 
+case("a demotion overtakes no promotion that the leader has finished", function()
+  local function revoked(...)
+    return causes.promotion_after_demotion(run_of({ lease = "ab", ttl = 4, gone_at = 9.1 }, {
+      leads(1, "m1", 2), leads(2, "m2", 3), event(3, "m1", "role", { role_name = "follower" }),
+      confirms(4, "m2", "Grant"), revokes(9, "m1", "follower"), ...
+    }))
+  end
+  local function applies(time, member, term) return event(time, member, "applied", { index = 7, term = term }) end
+  expect(not revoked(applies(1.5, "m1", 2)))
+  expect(not revoked(call(1.5, "m1", "ok", op("put", ""))))
+  expect(revoked(applies(1.5, "m1", 1)))
+  expect(revoked(applies(1.5, "m2", 2)))
+  expect(revoked(applies(3.5, "m1", 2)))
+  expect(revoked(applies(1.5, "m1", 2), log(1.9, "m1", "ignoring conf change")), "a dropped change promotes again")
+end)
+
+case("a wrong revocation damages its own lease, whichever checker notices", function()
+  local function damage_for(finding)
+    return damaged(causes.revoked_lease(causes.promotion_after_demotion)(run_of(finding, {
+      leads(1, "m1", 2), leads(2, "m2", 3), event(3, "m1", "role", { role_name = "follower" }),
+      confirms(4, "m2", "Grant"), event(4, "c1", "return", { lease_id = "ab", ttl = 4 }), revokes(9, "m1", "follower"),
+    })))
+  end
+  expect(damage_for { checker = "lock", lease = "ab", winner_lease = "cd" } == "ab")
+  expect(damage_for { checker = "lock", lease = "cd", winner_lease = "ab" } == "ab")
+  expect(damage_for { checker = "lease", lease = "cd", ttl = 4 } == "")
+end)
+
 case("a resumed leader's first expiry scan wins its race only natively", function()
   local function revoked(time, resumed, is_native)
     local run = run_of({ lease = "ab", ttl = 4 }, {
@@ -233,6 +263,7 @@ case("only a hold of Raft's own goroutines stalls a leader", function()
   expect(revoked("(*node).run", "m1"))
   expect(not revoked("(*node).run", "m3"))
   expect(not revoked("(*treeIndex).Get", "m1"))
+  expect(revoked("wal.(*WAL).Save\netcdserver.(*raftNode).start.func1", "m1"))
 end)
 
 case("the proxy is to blame only under one leader", function()
@@ -311,36 +342,81 @@ end)
 
 case("a member sends the database that its defragmentation has put back", function()
   local function received(sender, extra)
-    return causes.defragmentation_during_snapshot(run_of({ member = "m3" }, {
+    return damaged(causes.defragmentation_during_snapshot(run_of({ member = "m3" }, {
+      event(0, "m2", "start"), event(0, "m3", "start"),
       log(1, "m2", "applying snapshot"), log(2, "m2", "starting defragment"), parsed(3, "m2", "installed snapshot", {}),
       log(4, "m2", "finished defragment"), event(8, "m3", "receive", { message_name = "MsgSnap", from = sender }),
       extra,
-    }))
+    }))) == "m3"
   end
   expect(received "m2")
   expect(not received "m1")
   expect(not received("m2", log(6, "m2", "applying snapshot")), "a later snapshot has replaced the file")
   expect(not received("m2", call(9, "m3", "ok", op("put", ""))), "the receiver has been up to date since")
+  expect(not received("m2", log(4, "m2", "applySnapshot: opened snapshot backend")), "the snapshot came last")
 end)
 
 case("a snapshot that a crash interrupts leaves the database that a defragmentation has put back", function()
   local function explains(extra)
-    return causes.defragmentation_during_snapshot(run_of({ member = "m2" }, {
+    return damaged(causes.defragmentation_during_snapshot(run_of({ member = "m2" }, {
+      event(0, "m2", "start"),
       log(1, "m2", "applying snapshot"), log(2, "m2", "starting defragment"), parsed(3, "m2", "installed snapshot", {}),
       log(4, "m2", "finished defragment"), log(6, "m2", "applying snapshot"), event(8, "m2", "restart"), extra,
-    }))
+    }))) == "m2"
   end
   expect(explains())
   expect(not explains(parsed(7, "m2", "installed snapshot", {})), "the later snapshot has replaced the file")
 end)
 
+case("a wrong store spreads with its snapshots, until a snapshot repairs it", function()
+  local function damage_of(revision, ...)
+    return damaged(causes.compaction_loses_revision(run_of({}, {
+      event(0, "m1", "start"), event(0, "m2", "start"), log(2, "m1", "resume scheduled compaction at 9"),
+      event(2.5, "m1", "applied", { revision = revision }), ...
+    })))
+  end
+  local function snapshot(time, from, to)
+    return event(time, to, "receive", { message_name = "MsgSnap", from = from })
+  end
+  local repair = { snapshot(4, "m3", "m1"), parsed(4.5, "m1", "installed snapshot", {}) }
+  expect(damage_of(8) == "m1")
+  expect(damage_of(9) == "")
+  expect(damage_of(8, snapshot(3, "m1", "m2")) == "m1 m2")
+  expect(damage_of(8, snapshot(1, "m1", "m2")) == "m1")
+  expect(damage_of(8, log(3, "m2", "hashes must match")) == "m1 cluster")
+  expect(damage_of(8, repair[1], repair[2], snapshot(5, "m1", "m2"), log(6, "m2", "hashes must match")) == "")
+  expect(damage_of(8, event(3, "m1", "wipe")) == "")
+end)
+
+case("a member cannot start if it has lost the name of a snapshot that Raft has accepted", function()
+  local function damage_of(f, ...)
+    return damaged(causes.lost_snapshot_file(run_of({}, {
+      event(0, "m2", "start"), log(f.accepted or 2, "m2", "[commit: 345] restored snapshot [index: 345, term: 4]"),
+      event(3, "m2", "restart"), event(5, "m2", "restart"),
+      event(5, f.member or "m2", f.kind or "name lost",
+        { path = "/data/etcd/member/snap/" .. (f.name or "0000000000000159.snap.db"), offset = f.offset }), ...
+    })))
+  end
+  expect(damage_of {} == "m2")
+  expect(damage_of { accepted = 6 } == "", "the fix syncs the name before Raft hears of the snapshot")
+  expect(damage_of { name = "0000000000000158.snap.db" } == "")
+  expect(damage_of { member = "m3" } == "")
+  expect(damage_of { kind = "disk lost", offset = 0 } == "")
+  expect(damage_of({}, event(6, "m2", "role")) == "", "it has got through a start")
+  expect(damage_of { name = "db" } == "")
+  expect(damage_of({ name = "db" }, log(6, "m2", "snapshot file doesn't exist")) == "m2")
+end)
+
 case("a rejected transaction explains its keys, and one revision between two sides", function()
   local function explains(finding, members, ...)
     finding.member, finding.witness = members[1], { { member = members[1] }, { member = members[2], client = "c8" } }
-    return causes.diverging_transaction(run_of(finding, {
+    finding.checker = finding.checker or "history"
+    local damage = damaged(causes.diverging_transaction(run_of(finding, {
       call(5, "m1", "compacted", op("get", "1s", { revision = 2 }), op("delete", "1s")),
       event(5, "m1", "commit"), event(5, "m2", "commit"), event(5, "m3", "commit"), ...,
-    }))
+    })))
+    expect(damage == "cluster" or damage == "key a")
+    return damage == "cluster"
   end
   local function put(time, member) return call(time, member, "ok", op("put", "", { key = "z" })) end
   expect(explains({ revision = 7, expected_revision = 8 }, { "m1", "m2" }))
@@ -357,11 +433,13 @@ case("a rejected transaction explains its keys, and one revision between two sid
   expect(explains({ key = "a" }, { "m1", "m2" }, put(6, "m1"), put(7, "m2"), put(8, "m1")))
   expect(explains({ checker = "lease", key = "a" }, { "m1", "m2" }))
   expect(not explains({ checker = "lease", key = "z" }, { "m1", "m2" }), "a lease of another key has ended early")
+  expect(not explains({ checker = "assertion" }, { "m1", "m2" }))
+  expect(explains({ checker = "assertion" }, { "m1", "m2" }, log(7, "m1", "found different hash values")))
 end)
 
 case("a rejected transaction explains a late difference only on a member that has just joined", function()
   local function explains(...)
-    local finding = { member = "m1", revision = 7, expected_revision = 8,
+    local finding = { checker = "history", member = "m1", revision = 7, expected_revision = 8,
       witness = { { member = "m1" }, { member = "m2", client = "c8" } } }
     return causes.diverging_transaction(run_of(finding, {
       call(-20, "m1", "compacted", op("get", "1s", { revision = 2 }), op("delete", "1s")),
@@ -391,10 +469,10 @@ case("the acknowledged author of a revision counts, not a call that timed out", 
   local function is_explained(first, second)
     local lost = call(1, "m1", "timeout", second, first)
     lost.reply.unknown = 1
-    return causes.recreated_key_compacted(run_of({ checker = "assertion", member = "m1" }, {
+    return "m1 key k" == damaged(causes.recreated_key_compacted(run_of({ checker = "assertion", member = "m1" }, {
       lost, call(1.1, "m1", "ok", first, second), event(1.2, "c2", "return", { revision = 2 }),
       log(2, "m1", "compact tree index 2"), log(10, "m1", 'range failed to find revision pair "revision-main":2'),
-    }))
+    })))
   end
   expect(is_explained(delete, put))
   expect(not is_explained(put, delete))
@@ -420,25 +498,25 @@ end)
 
 case("a lost rename brings back the snapshot's file and an older database", function()
   local function is_explained(f)
-    return causes.lost_database_rename(run_of({ member = "m1", revision = 4, expected_revision = f.expected or 19 }, {
-      log(1, "m1", 'applying snapshot "incoming-leader-snapshot-index":29,'),
+    return "m1" == damaged(causes.lost_database_rename(run_of({}, {
+      event(0, "m1", "start"), log(1, "m1", 'applying snapshot "incoming-leader-snapshot-index":29,'),
       log(f.loaded or 90, "m1", 'kvstore restored "current-rev":19'),
-      event(91, "m1", f.fault or "power off"), event(92, "m1", "fault", { fault = f.tampering }),
+      event(91, "m1", "name lost", { path = "/data/etcd/member/snap/" .. (f.lost or "db") }),
+      event(92, "m1", "fault", { fault = f.tampering }),
       event(92, "m1", "restart"), log(92, "m1", f.start or "recovered v2 store"),
       log(92, "m1", f.line or "found unexpected non-snap file; skipping 000000000000001d.snap.db"),
       log(92, "m1", 'kvstore restored "current-rev":' .. (f.revision or 4)),
-    }, 93))
+    }, 93)))
   end
   local skipping = 'Skipping snapshot backend "snapshot-index":29}'
   expect(is_explained {})
   expect(is_explained { start = "constructed a snapshot from WAL record", line = skipping })
   expect(not is_explained { line = skipping })
   expect(not is_explained { line = "found unexpected non-snap file; skipping 000000000000001c.snap.db" })
-  expect(not is_explained { fault = "crash" })
+  expect(not is_explained { lost = "tmp123" })
   expect(not is_explained { tampering = "directory put back" })
-  expect(not is_explained { loaded = 20 })
+  expect(not is_explained { loaded = 0.5 })
   expect(not is_explained { revision = 19 })
-  expect(not is_explained { expected = 20 })
 end)
 
 case("a replayed update was rejected after any client had sent it", function()
@@ -455,15 +533,16 @@ case("a replayed update was rejected after any client had sent it", function()
 end)
 
 case("a candidate is two changes behind only after a power loss has torn its log", function()
-  local function matches(finding, death, commit)
-    return causes.torn_commit_index(run_of(finding, { event(8, "m3", death), recovers(8.1, "m3", commit, 12) }))
+  local function damage_of(breaker, lost_file, commit)
+    return damaged(causes.torn_commit_index(run_of({}, {
+      event(8, "m3", "disk lost", { path = "/data/etcd/member/" .. lost_file, offset = 512 }),
+      recovers(8.1, "m3", commit, 12), event(9, breaker, "breach", { text = "campaign two changes behind" }),
+    })))
   end
-  local own, torn = { rule = "campaign two changes behind", member = "m3" }, 9
-  expect(matches(own, "power off", torn))
-  expect(matches({ rule = "conflicting commits", broken_rule = own.rule, broken_by = "m3" }, "power off", torn))
-  expect(not matches({ rule = "conflicting commits", member = "m3" }, "power off", torn))
-  expect(not matches(own, "crash", torn))
-  expect(not matches(own, "power off", 11))
+  expect(damage_of("m3", "wal/0-0.wal", 9) == "cluster")
+  expect(damage_of("m2", "wal/0-0.wal", 9) == "")
+  expect(damage_of("m3", "snap/db", 9) == "")
+  expect(damage_of("m3", "wal/0-0.wal", 11) == "")
 end)
 
 case("a removal is forgotten if a restart brings a voter back, and no member leads afterwards", function()
@@ -479,14 +558,34 @@ case("a removal is forgotten if a restart brings a voter back, and no member lea
   expect(not matches({ "a", "b" }, 6, 8))
 end)
 
-case("a leader commits two changes behind only while a follower has applied more than it", function()
-  local function matches(applied_at)
-    return causes.two_changes_unapplied(run_of({ rule = "commit two changes behind", member = "m1" }, {
-      leads(1, "m1", 2), switches(applied_at, "m1", "a", "b", "c"), switches(8, "m2", "a", "b", "c", "d"),
-    }))
+case("a member uses an old configuration only while a follower has applied what it has committed", function()
+  local function uses(time, member, ...)
+    return event(time, member, "configuration", { voter_ids = { ... }, learner_ids = {} })
   end
-  expect(matches(0.5))
-  expect(not matches(9))
+  local function damage_of(f)
+    return damaged(causes.two_changes_unapplied(run_of({}, {
+      leads(1, f.leader or "m1", 2), uses(f.applied or 0.5, "m1", "a", "b", "c"), uses(8, "m2", "a", "b", "c", "d"),
+      event(9.5, "m1", "breach", { text = (f.deed or "commit") .. " two changes behind" }),
+      f.deposed and event(f.deposed, "m1", "role", { role_name = "follower" }),
+    })))
+  end
+  expect(damage_of {} == "cluster")
+  expect(damage_of { deed = "campaign", deposed = 9 } == "cluster")
+  expect(damage_of { deed = "campaign", deposed = 5 } == "", "a follower waits for its changes")
+  expect(damage_of { applied = 9 } == "")
+  expect(damage_of { leader = "m3" } == "")
+  expect(damage_of { deed = "vote" } == "")
+end)
+
+case("an update damages the entry of a learner only", function()
+  local function damage_of(learner, is_listed_as_learner)
+    return damaged(causes.updated_learner(run_of({ member = "m1", listed_id = "ab", learner = is_listed_as_learner }, {
+      event(1, "m1", "configuration", { voter_ids = {}, learner_ids = { learner } }), log(2, "m1", "updated member ab"),
+    })))
+  end
+  expect(damage_of("ab", false) == "ab")
+  expect(damage_of("cd", false) == "")
+  expect(damage_of("ab", true) == "")
 end)
 
 case("a member refuses writes only after a snapshot that skipped over 5,000 entries", function()
@@ -513,7 +612,7 @@ end)
 
 case("a removed leader answers alone only if the sole voter is another member", function()
   local function matches(...)
-    return causes.read_on_removed_leader(run_of({ member = "m1" }, {
+    return causes.read_on_removed_leader(run_of({ member = "m1", revision = 3, expected_revision = 4 }, {
       event(0, "m1", "identity", { member_id = -2 }), leads(1, "m1", 2), switches(9, "m1", ...),
     }))
   end
@@ -711,11 +810,14 @@ case("a voter's log ends in an older term than it had committed", function()
 end)
 
 case("a progress notification is older than a watch only if the sender was held at its creation", function()
-  local function matches(held_at, last_revision)
+  local function matches(held_at, last_revision, caller)
     local finding = { member = "m1", sent_at = 5, progress_requested = true, last_revision = last_revision }
-    local hold = event(held_at, "m1", "fault", { held_in = "(*serverWatchStream).sendLoop", span = 1 })
-    return causes.progress_before_creation(run_of(finding, { hold }))
+    local stack = "mvcc.(*storeTxnRead).rangeKeys\nv3rpc." .. (caller or "(*serverWatchStream).sendLoop")
+    local run = run_of(finding, { event(held_at, "m1", "fault", { stack = stack, span = 1 }) })
+    run.has_symptom = true
+    return causes.progress_before_creation(run)
   end
+  expect(not matches(4.5, 0, "(*kvServer).Range"))
   expect(matches(4.5, 0))
   expect(not matches(3, 0))
   expect(not matches(6, 0))
@@ -752,7 +854,7 @@ case("the periodic check of 3.4 fails falsely only while an empty store is compa
     return causes.hash_of_empty_store(run_of({ checker = "expect" }, {
       log(0, "m1", "$ etcd "), log(0, "m2", "$ etcd "), log(5, "m2", "finished scheduled compaction at 3"),
       log(6, "m1", "hash 1 at revision 4 from member ab, expected hash 2"),
-      event(9.9, "c2", "invoke", { request_name = "Alarm", reply = { time = 10 } }), ...
+      log(6.1, "m1", "alarm CORRUPT raised by peer ab"), ...
     }))
   end
   expect(matches())
@@ -765,7 +867,7 @@ case("a leader disagrees with itself only while it compacts an empty store", fun
     return causes.hash_of_empty_store(run_of({ checker = "expect" }, {
       log(compacted_at, "m1", "finished scheduled compaction at 3"),
       log(6, "m1", "mismatched hashes 1 and 2 for revision 4"),
-      event(9.9, "c2", "invoke", { request_name = "Alarm", reply = { time = 10 } }), ...
+      log(6.1, "m1", "alarm CORRUPT raised by peer ab"), ...
     }))
   end
   expect(matches(5.99))
@@ -800,7 +902,7 @@ end)
 case("a stored hash differs only from that of a member which has not compacted an empty store", function()
   local function matches(...)
     local stored = 'finished scheduled compaction","compact-revision":4,"hash":7'
-    local alarms = event(9.9, "c2", "invoke", { request_name = "Alarm", reply = { time = 10 } })
+    local alarms = log(6.1, "m1", '"alarm raised","alarm":"CORRUPT"')
     return causes.hash_of_empty_store(run_of({ checker = "expect" }, {
       log(0, "m1", "$ etcd "), log(0, "m2", "$ etcd "), log(5, "m1", stored),
       log(6, "m1", 'Detected compaction hash mismatch","leader-revision":4'), alarms, ...
@@ -809,6 +911,37 @@ case("a stored hash differs only from that of a member which has not compacted a
   expect(matches())
   expect(not matches(call(1, "m1", "ok", op("put", ""))))
   expect(not matches(log(5.1, "m2", 'finished scheduled compaction","compact-revision":4,"hash":8')))
+  expect(not matches(log(7, "m1", '"alarm disarmed","alarm":"CORRUPT"')))
+end)
+
+case("a follower's stored hash tells which revision the periodic check has compared", function()
+  local function matches(answer, ...)
+    return causes.hash_of_empty_store(run_of({ checker = "expect" }, {
+      log(3, "m2", 'finished scheduled compaction","compact-revision":4,"hash":7,'),
+      log(5, "m2", 'finished scheduled compaction","compact-revision":9,"hash":8,'),
+      log(6, "m1", 'hashes must match","leader-compact-revision":9,"leader-hash":1,"follower-hash":' .. answer),
+      log(6.1, "m1", '"alarm raised","alarm":"CORRUPT"'), ...
+    }))
+  end
+  expect(matches(7))
+  expect(not matches(70))
+  expect(not matches(7, call(1, "m1", "ok", op("put", ""))))
+end)
+
+case("a check during a compaction fails falsely only if the store may be empty", function()
+  local function matches(...)
+    local finished = 'finished scheduled compaction","compact-revision":4,"hash":7,'
+    return causes.hash_of_empty_store(run_of({ checker = "expect" }, {
+      log(5, "m2", 'compact tree index","revision":4'), log(5.5, "m1", finished),
+      log(5.6, "m2", finished),
+      log(8, "m1", '"msg":"hashes must match","follower-compact-revision":4,"follower-hash":2'),
+      log(8.1, "m1", '"alarm raised","alarm":"CORRUPT"'), ...
+    }))
+  end
+  expect(matches())
+  expect(not matches(call(1, "m1", "ok", op("put", ""))))
+  expect(matches(log(5.55, "m1", "finished peer corruption check")))
+  expect(not matches(log(5.7, "m1", "finished peer corruption check")), "the check began after the compactions")
 end)
 
 case("a shutdown waits for a peer only while that peer is silent", function()
@@ -817,16 +950,16 @@ case("a shutdown waits for a peer only while that peer is silent", function()
       leads(1, "m1", 2), event(5, "m2", "power off"), log(10, "m1", "received terminated signal, shutting down..."),
       log(10.1, "m1", "finished leadership transfer"), ...
     }
-    return causes.stop_beside_silent_peer(run_of({ message = message }, events, 40))
+    return damaged(causes.stop_beside_silent_peer(run_of({ checker = "expect", message = message }, events, 40)))
   end
   local answer = event(39, "c2", "return", { status_name = "ok" })
-  expect(matches("waited 30 s for m1 to stop", answer))
-  expect(matches "anything")
-  expect(not matches("anything", answer))
-  expect(not matches "waited 30 s for m3 to stop")
-  expect(not matches("anything", event(20, "m2", "restart")))
-  expect(not matches("anything", log(11, "m1", "stopping peer b")))
-  expect(not matches("anything", event(12, "m1", "stopped")))
+  expect(matches("waited 30 s for m1 to stop", answer) == "cluster")
+  expect(matches "anything" == "cluster")
+  expect(matches("anything", answer) == "m1")
+  expect(matches "waited 30 s for m3 to stop" == "m1")
+  expect(matches("anything", event(20, "m2", "restart")) == "")
+  expect(matches("anything", log(11, "m1", "stopping peer b")) == "")
+  expect(matches("anything", event(12, "m1", "stopped")) == "")
 end)
 
 case("a request meets a closed database only in a shutdown", function()

@@ -30,7 +30,8 @@ if [ ! -s files ]; then
     exit 77
 fi
 if [ $# = 0 ] && [ "${FAULTLINE_DEEP:-}" != 1 ]; then
-    set -- 18667-diverging-txn.lua 21845-permission-not-reduced.lua renewal-by-deposed-leader.lua superseded-event.lua
+    set -- 18667-diverging-txn.lua 21845-permission-not-reduced.lua auth-during-snapshot.lua \
+        renewal-by-deposed-leader.lua superseded-event.lua
 fi
 [ $# = 0 ] || printf '%s\n' "$@" >files
 
@@ -66,7 +67,7 @@ while read -r file; do
         fail "$file is not accepted: $(grep -m 1 '; note: ' out)"
         continue
     fi
-    continues=$(grep -c 'disabled after a known finding: \(lease\|watch\|permission\)' out || true)
+    continues=$(grep -c 'disabled after a known finding: \(lease\|watch\|permission\|assertion\)' out || true)
     {
         echo 'local planted = require "planted"; local scenario, step = planted.scenario, planted.interruptible'
         echo 'local sleep, expect, assert = step(sleep), step(expect), step(assert)'
@@ -75,6 +76,8 @@ while read -r file; do
     case $checker:$continues in lease:0 | watch:0 | permission:0) fail "$file: the run did not continue" ;; esac
     attempt $folder/case.lua --param plant_at="$moment"
     is_new before
+    # These members fail again as they start, before the loss can show. variants.sh covers such a case.
+    case $file in 20271-* | 22340-* | compaction-before-start*) continues=0 ;; esac
     if [ "$continues" != 0 ]; then
         attempt $folder/case.lua
         is_new after

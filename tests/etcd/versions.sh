@@ -20,7 +20,7 @@ for etcd in $FAULTLINE_ETCD_VERSIONS; do
             progress_notify = 5, compaction_batch = 2'
         on_etcd 0 ' 1 held' run case.lua
     fi
-    for test in claims bugs; do
+    for test in claims bugs ../catalogue/fixed ../catalogue/variants; do
         FAULTLINE_ETCD=$etcd sh "$here/$test.sh" "$faultline" >out || [ $? = 77 ] || fail "$test.sh on $etcd"
     done
     if [ -n "$previous" ]; then

@@ -1,5 +1,6 @@
--- The conditions of known_bugs.lua. Each looks for the cause of one bug in a failed run, and ties it to the finding's
--- key or lease, member and time. Log patterns fit both the JSON lines and the plain lines of 3.4.
+-- The conditions of known_bugs.lua. Each looks for the cause of one bug in a failed run, and returns what
+-- that has damaged. For an entry without scopes, it ties the cause to the finding's key or lease, member and time. Log
+-- patterns fit both the JSON lines and the plain lines of 3.4.
 local causes = {}
 
 for _, group in ipairs {

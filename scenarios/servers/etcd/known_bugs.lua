@@ -1,6 +1,6 @@
 -- The known bugs of etcd. The releases are those of etcd's changelogs. After a change, regenerate the table in
 -- ../README.md by running tests/catalogue/table.sh with REWRITE=1.
-local causes = require "causes"
+local causes, damage = require "causes", require "causes.damage"
 
 local ISSUES = "https://github.com/etcd-io/etcd/issues/"
 local RAFT_ISSUES = "https://github.com/etcd-io/raft/issues/"
@@ -18,9 +18,8 @@ local MISSING_EVENT = {
   "watch: missed event", "watch: incomplete revision", "watch: progress notification overtook an event",
   "watch: watch stalled",
 }
-local SPLIT_BRAIN = {
-  "completeness: leader lacks a committed entry", "commit: conflicting commits", "durability: acknowledged write lost",
-}
+local LEASE, WATCH, MEMBER, CLUSTER = { "lease" }, { "watch" }, { "member" }, { "cluster" }
+local MEMBER_OR_CLUSTER = { "member", "cluster" }
 
 ---@param name string
 ---@return string
@@ -39,8 +38,7 @@ local bugs = {
   {
     id = "#10563", title = "The last voter never leads if it misses the commit of the leader's removal",
     symptoms = { "expect: *the last voter leads*" },
-    consequences = { "expect: *a healthy cluster has a leader that lists its members*" },
-    cause = causes.stranded_voter, reproductions = { "10563-stranded-voter.lua" },
+    scopes = CLUSTER, cause = causes.stranded_voter, reproductions = { "10563-stranded-voter.lua" },
   },
   {
     id = "#12291", title = "A lease outlives its TTL after the clock steps back", fixed = { "3.5.0" },
@@ -91,9 +89,7 @@ local bugs = {
   {
     id = "#17780", title = "The revision decreases after an interrupted compaction", fixed = { "3.4.32", "3.5.14" },
     symptoms = { "monotone: revision decreased" },
-    -- The checker does not see an automatic compaction, or a read may be the first to show the revision.
-    consequences = { "durability: acknowledged write lost", "history: stale read" },
-    cause = causes.compaction_loses_revision,
+    scopes = MEMBER_OR_CLUSTER, cause = causes.compaction_loses_revision,
     reproductions = { "17780-revision-decreases.lua", "17780-by-snapshot.lua" },
     breaks = { "partition.heal" },
     detection = "7.1 on 3.4.23",
@@ -101,7 +97,7 @@ local bugs = {
   {
     id = "#18055", title = "A member panics when it receives two snapshots in quick succession",
     symptoms = { "assertion: *failed to open snapshot backend*", "assertion: *file doesn't exist*applySnapshot]" },
-    cause = causes.two_snapshots, reproductions = { "18055-two-snapshots.lua" },
+    scopes = MEMBER, cause = damage.crash(causes.two_snapshots), reproductions = { "18055-two-snapshots.lua" },
     breaks = { "partition.heal" },
     detection = "29 on 3.4.23",
   },
@@ -117,11 +113,7 @@ local bugs = {
       "history: rejected write applied", "history: revision without a write",
       "history: write applied at another revision", "history: stale read",
     },
-    consequences = {
-      "history: *", "monotone: *", "durability: *", "store: *", "watch: *", EARLY,
-      "assertion: *found data inconsistency with peers*", "expect: *healthy members raise no alarm*",
-    },
-    cause = causes.diverging_transaction, reproductions = { "18667-diverging-txn.lua" },
+    scopes = { "key", "cluster" }, cause = causes.diverging_transaction, reproductions = { "18667-diverging-txn.lua" },
     detection = "1.9 on 3.5.30",
   },
   {
@@ -138,18 +130,15 @@ local bugs = {
   },
   {
     id = "#20221", title = "A watch gets events before its start", fixed = { "3.4.38", "3.5.22", "3.6.2" },
-    symptoms = { "watch: unrequested event" }, consequences = { "watch: event repeated or out of order" },
-    cause = causes.future_watch_after_snapshot,
+    symptoms = { "watch: unrequested event" },
+    scopes = WATCH, cause = damage.watch(causes.future_watch_after_snapshot),
     reproductions = { "20221-future-watch.lua" },
     detection = "6.0 on 3.4.23",
   },
   {
     id = "#20271", title = "A defragmentation undoes a snapshot", fixed = { "3.4.38", "3.5.23", "3.6.5" },
     symptoms = { "durability: acknowledged write lost", NO_SNAPSHOT },
-    consequences = {
-      "history: stale read", "monotone: revision decreased", "assertion: *[at bbolt.*", "assertion: *cannot commit tx*",
-    },
-    cause = causes.defragmentation_during_snapshot,
+    scopes = MEMBER_OR_CLUSTER, cause = causes.defragmentation_during_snapshot,
     reproductions = { "20271-defrag-during-snapshot.lua" },
     breaks = { "several.at-once", "partition.heal" },
     detection = "4.1 on 3.4.23",
@@ -187,8 +176,7 @@ local bugs = {
   {
     id = "#21694", title = "An update lists a learner as a voter", fixed = { "3.5.31", "3.6.12" },
     symptoms = { "configuration: unrequested promotion took effect" },
-    consequences = { "configuration: rejected promotion took effect" }, cause = causes.updated_learner,
-    reproductions = { "21694-updated-learner.lua" },
+    scopes = MEMBER, cause = causes.updated_learner, reproductions = { "21694-updated-learner.lua" },
     detection = "2.3 on 3.5.30",
   },
   {
@@ -199,7 +187,8 @@ local bugs = {
   },
   {
     id = "#21966", title = "A status request makes a removed member panic",
-    symptoms = { "assertion: *failed to find local ID*" }, cause = causes.status_of_removed_member,
+    symptoms = { "assertion: *failed to find local ID*" },
+    scopes = MEMBER, cause = damage.crash(causes.status_of_removed_member),
     reproductions = { "21966-status-panic.lua" },
     detection = "49 on 3.5.30",
   },
@@ -211,14 +200,15 @@ local bugs = {
   },
   {
     id = "#22340", title = "A member cannot start after a power loss, if its file system reorders directory changes",
-    symptoms = { NO_SNAPSHOT }, cause = causes.lost_snapshot_file, reproductions = { "22340-lost-snapshot-file.lua" },
+    symptoms = { NO_SNAPSHOT },
+    scopes = MEMBER, cause = causes.lost_snapshot_file, reproductions = { "22340-lost-snapshot-file.lua" },
     detection = "18 on 3.4.23",
   },
   {
     id = "#22376", title = "A compaction loses a key that one transaction deleted and put",
     symptoms = { "durability: acknowledged write lost", "assertion: *range failed to find revision pair*" },
-    consequences = { "history: *", "store: *" },
-    cause = causes.recreated_key_compacted, reproductions = { "22376-recreated-key-lost.lua" },
+    scopes = { "key", "member" }, cause = causes.recreated_key_compacted,
+    reproductions = { "22376-recreated-key-lost.lua" },
     detection = "1.5 on 3.7.1",
   },
   {
@@ -247,14 +237,13 @@ local bugs = {
     -- The release is inferred: until 3.5, a sole voter commits its first entry in the step that elects it.
     id = "raft#533", title = "The last voter serves a stale read after the leader's removal", since = { "3.6.0" },
     link = report "sole-voter-read", symptoms = { "history: stale read" },
-    consequences = { "durability: acknowledged write lost", "monotone: revision decreased" },
-    cause = causes.read_before_first_commit, reproductions = { "533-sole-voter-read.lua" },
+    scopes = MEMBER, cause = causes.read_before_first_commit, reproductions = { "533-sole-voter-read.lua" },
     detection = "4.8 on 3.7.1",
   },
   {
     id = "raft#558", title = "After a torn write, a minority elects a second leader", link = RAFT_ISSUES .. "558",
-    symptoms = { "configuration: campaign two changes behind" }, consequences = SPLIT_BRAIN,
-    cause = causes.torn_commit_index, reproductions = { "558-torn-commit.lua" },
+    symptoms = { "configuration: campaign two changes behind" },
+    scopes = CLUSTER, cause = causes.torn_commit_index, reproductions = { "558-torn-commit.lua" },
     breaks = { "partition.minority-side", "several.at-once" },
     detection = "0.3 on 3.5.30",
   },
@@ -274,36 +263,38 @@ local bugs = {
     id = "auth-during-snapshot", title = "A permission check panics while a member installs a snapshot",
     link = report "auth-during-snapshot",
     symptoms = { "assertion: *nil pointer dereference [at bbolt.*", "assertion: *tx closed [at bbolt.*" },
-    cause = causes.permission_check_during_snapshot, reproductions = { "auth-during-snapshot.lua" },
+    scopes = MEMBER, cause = damage.crash(causes.permission_check_during_snapshot),
+    reproductions = { "auth-during-snapshot.lua" },
     breaks = { "partition.heal" },
     detection = "3.1 on 3.5.30",
   },
   {
     id = "checkpoint-after-renewal", title = "A lease checkpoint undoes a renewal",
-    link = report "checkpoint-after-renewal", symptoms = { TOO_SHORT }, consequences = { EARLY },
-    cause = causes.checkpoint_after_renewal, reproductions = { "checkpoint-after-renewal.lua" },
+    link = report "checkpoint-after-renewal", symptoms = { TOO_SHORT },
+    scopes = LEASE, cause = causes.lost_renewal(causes.checkpoint_after_renewal),
+    reproductions = { "checkpoint-after-renewal.lua" },
     breaks = { "leader.lease-kept" },
   },
   {
     -- The fix is etcd's commit fd77b2700, which persists checkpoints. Before 3.6.0 it needs a flag (7d10899d7).
     id = "checkpoint-forgotten", title = "A restarted leader renews a lease without clearing its checkpoint",
-    link = report "checkpoint-after-renewal", fixed = { "3.6.0" }, symptoms = { TOO_SHORT }, consequences = { EARLY },
-    cause = causes.checkpoint_forgotten, reproductions = { "checkpoint-forgotten.lua" },
+    link = report "checkpoint-after-renewal", fixed = { "3.6.0" }, symptoms = { TOO_SHORT },
+    scopes = LEASE, cause = causes.lost_renewal(causes.checkpoint_forgotten),
+    reproductions = { "checkpoint-forgotten.lua" },
     breaks = { "leader.lease-kept" },
   },
   {
     id = "compaction-at-zero", title = "A compaction at revision 0 causes a corruption alarm, and writes stop",
     since = { "3.5.5" }, link = report "compaction-at-zero",
     symptoms = { "expect: *healthy members raise no alarm*", "expect: *members agree on their hashes*" },
-    consequences = { "expect: *", "progress: *" }, cause = causes.cached_hash_of_revision_zero,
-    reproductions = { "compaction-at-zero.lua" },
+    scopes = CLUSTER, cause = causes.cached_hash_of_revision_zero, reproductions = { "compaction-at-zero.lua" },
     detection = "37 on 3.5.30",
   },
   {
     id = "compaction-before-start", title = "Automatic compaction panics during the initial corruption check",
     link = report "compaction-before-start",
     symptoms = { "assertion: *nil pointer dereference [at *processInternalRaftRequestOnce]" },
-    cause = causes.compaction_before_start,
+    scopes = MEMBER, cause = damage.crash(causes.compaction_before_start),
     reproductions = { "compaction-before-start.lua" },
     detection = "1.5 on 3.7.1",
   },
@@ -335,7 +326,7 @@ local bugs = {
   {
     id = "removed-leader", title = "A removed leader serves a stale read if one voter remains (raft#534)",
     link = report "removed-leader", symptoms = { "history: stale read", "commit: read index without a quorum" },
-    cause = causes.read_on_removed_leader, reproductions = { "removed-leader.lua" },
+    scopes = MEMBER, cause = causes.read_on_removed_leader, reproductions = { "removed-leader.lua" },
     detection = "0.8 on 3.4.23",
   },
   {
@@ -353,7 +344,7 @@ local bugs = {
     id = "false-corruption-alarm", title = "The corruption check accuses healthy members, and writes stop",
     link = report "false-corruption-alarm",
     symptoms = { "expect: *healthy members raise no alarm*", "assertion: *found data inconsistency with peers*" },
-    consequences = { "expect: *" }, cause = causes.hash_of_empty_store,
+    scopes = MEMBER_OR_CLUSTER, cause = causes.hash_of_empty_store,
     reproductions = {
       "false-corruption-alarm.lua", "false-corruption-after-compaction.lua", "false-corruption-at-start.lua",
     },
@@ -372,8 +363,7 @@ local bugs = {
     id = "forgotten-removal", title = "A restart undoes an acknowledged removal, and no leader is elected again",
     link = report "forgotten-removal", not_seen = { "3.7.1" },
     symptoms = { "progress: *there is no leader*", "expect: *a quorum that restarts after a removal elects a leader*" },
-    consequences = { "expect: *c:await_leader*", "expect: *c:await_healthy*" },
-    cause = causes.forgotten_removal, reproductions = { "forgotten-removal.lua" },
+    scopes = CLUSTER, cause = causes.forgotten_removal, reproductions = { "forgotten-removal.lua" },
     breaks = { "majority.recovers" },
     detection = "1.5 on 3.5.30",
   },
@@ -399,8 +389,7 @@ local bugs = {
     -- The release is inferred: 3.5 saves its consistent index with every commit.
     id = "lost-database-rename", title = "A member serves its old data after a power loss has undone a snapshot",
     since = { "3.5.0" }, link = report "lost-database-rename", symptoms = { "durability: acknowledged write lost" },
-    consequences = { "history: stale read", "monotone: revision decreased" },
-    cause = causes.lost_database_rename, reproductions = { "lost-database-rename.lua" },
+    scopes = MEMBER_OR_CLUSTER, cause = causes.lost_database_rename, reproductions = { "lost-database-rename.lua" },
     breaks = { "several.at-once" },
   },
   {
@@ -412,22 +401,24 @@ local bugs = {
   {
     id = "promotion-after-demotion", title = "A former leader keeps revoking leases that its successor renews",
     since = SHORTCUT, link = report "promotion-after-demotion", symptoms = { EARLY },
-    cause = causes.promotion_after_demotion, reproductions = { "promotion-after-demotion.lua" },
+    scopes = LEASE, cause = causes.revoked_lease(causes.promotion_after_demotion),
+    reproductions = { "promotion-after-demotion.lua" },
     breaks = { "leader.lease-kept" },
   },
   {
     id = "proxy-renewal", title = "The gRPC proxy acknowledges a renewal with the reply to an earlier one",
-    link = report "proxy-renewal", symptoms = { EARLY }, consequences = { DENIED },
-    cause = causes.proxy_repeats_renewal, reproductions = { "proxy-renewal.lua" },
+    link = report "proxy-renewal", symptoms = { EARLY },
+    scopes = LEASE, cause = causes.lost_renewal(causes.proxy_repeats_renewal), reproductions = { "proxy-renewal.lua" },
   },
   {
     id = "queued-progress", title = "A queued progress notification reaches a later watch before its events",
     since = { "3.4.25", "3.5.8" }, symptoms = { "watch: progress notification overtook an event" },
-    cause = causes.progress_before_creation, reproductions = { "queued-progress.lua" },
+    scopes = WATCH, cause = damage.watch(causes.progress_before_creation), reproductions = { "queued-progress.lua" },
   },
   {
     id = "queued-revocations", title = "A deposed leader revokes renewed leases", since = SHORTCUT,
-    link = report "queued-revocations", symptoms = { EARLY }, cause = causes.queued_revocations,
+    link = report "queued-revocations", symptoms = { EARLY },
+    scopes = LEASE, cause = causes.revoked_lease(causes.queued_revocations),
     reproductions = { "queued-revocations.lua" },
     breaks = { "leader.lease-kept" },
   },
@@ -452,8 +443,8 @@ local bugs = {
   },
   {
     id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,
-    link = report "leadership-shortcut", symptoms = { EARLY, TOO_SHORT, REVIVED }, consequences = { DENIED },
-    cause = causes.renewal_by_deposed_leader,
+    link = report "leadership-shortcut", symptoms = { EARLY, TOO_SHORT, REVIVED },
+    scopes = LEASE, cause = causes.lost_renewal(causes.renewal_by_deposed_leader),
     reproductions = { "renewal-by-deposed-leader.lua" },
     breaks = { "leader.lease-kept" },
   },
@@ -477,7 +468,7 @@ local bugs = {
       "assertion: *nil pointer dereference [at bbolt.*", "assertion: *tx closed [at bbolt.*",
       "assertion: *database not open*",
     },
-    cause = causes.request_after_close, reproductions = { "request-after-close.lua" },
+    scopes = MEMBER, cause = damage.crash(causes.request_after_close), reproductions = { "request-after-close.lua" },
   },
   {
     -- PromoteMember retries a forwarded promotion, and returns the error of its last attempt.
@@ -487,13 +478,15 @@ local bugs = {
   {
     id = "revocation-after-reelection", title = "A stalled leader is elected again, and revokes a renewed lease",
     since = { "3.4.31", "3.5.13" }, link = report "revocation-after-reelection", symptoms = { EARLY },
-    cause = causes.revocation_after_reelection, reproductions = { "revocation-after-reelection.lua" },
+    scopes = LEASE, cause = causes.revoked_lease(causes.revocation_after_reelection),
+    reproductions = { "revocation-after-reelection.lua" },
     breaks = { "leader.lease-kept" },
   },
   {
     id = "revocation-after-stall", title = "A stalled leader revokes a renewed lease", since = SHORTCUT,
-    link = report "leadership-shortcut", symptoms = { EARLY }, consequences = { DENIED },
-    cause = causes.revocation_after_stall, reproductions = { "revocation-after-stall.lua" },
+    link = report "leadership-shortcut", symptoms = { EARLY },
+    scopes = LEASE, cause = causes.revoked_lease(causes.revocation_after_stall),
+    reproductions = { "revocation-after-stall.lua" },
     breaks = { "leader.lease-kept" },
     detection = "5.1 on 3.5.30",
   },
@@ -513,8 +506,8 @@ local bugs = {
     id = "stop-beside-silent-peer", title = "A leader ignores SIGTERM while a follower is silent", fixed = { "3.6.0" },
     link = report "stop-beside-silent-peer",
     symptoms = { "expect: *waited N s for mN to stop*", "expect: *a member exits after SIGTERM*" },
-    consequences = { "expect: *" },
-    cause = causes.stop_beside_silent_peer, reproductions = { "stop-beside-silent-peer.lua" },
+    scopes = MEMBER_OR_CLUSTER, cause = causes.stop_beside_silent_peer,
+    reproductions = { "stop-beside-silent-peer.lua" },
   },
   {
     id = "superseded-event", title = "A watch at the compaction revision misses the first of two events of a key",
@@ -525,13 +518,12 @@ local bugs = {
   {
     id = "transfer-in-replay", title = "A transfer of leadership makes a restarted member panic", link = GROVE,
     symptoms = { "assertion: *error getting unapplied entries*", "assertion: *error scanning unapplied entries*" },
-    cause = causes.transfer_in_replay,
-    reproductions = { "transfer-in-replay.lua" },
+    scopes = MEMBER, cause = damage.crash(causes.transfer_in_replay), reproductions = { "transfer-in-replay.lua" },
   },
   {
     id = "two-additions", title = "A leader commits with a quorum that is two changes old, and the write can be lost",
-    link = report "two-additions", symptoms = { "commit: commit two changes behind" }, consequences = SPLIT_BRAIN,
-    cause = causes.two_changes_unapplied, reproductions = { "two-additions.lua" },
+    link = report "two-additions", symptoms = { "commit: commit two changes behind" },
+    scopes = CLUSTER, cause = causes.two_changes_unapplied, reproductions = { "two-additions.lua" },
     breaks = { "partition.minority-side" },
     detection = "0.7 on 3.7.1",
   },

@@ -1,30 +1,26 @@
 -- Conditions for bugs in the way in which etcd drives Raft.
-local evidence = require "causes.evidence"
+local damage, evidence = require "causes.damage", require "causes.evidence"
+local leaders = require "causes.leaders"
 
 local last = evidence.last
 
 local causes = {}
 
----@param finding table
----@param rule string
----@return string? member that broke the rule, in this finding or before it
-local function breaker_of(finding, rule)
-  if finding.rule == rule then return finding.member end
-  if finding.broken_rule == rule then return finding.broken_by end
-end
+-- The checkers' rules for a member that has used a configuration which is two changes old. Its quorum can avoid that of
+-- the other members, so the cluster may have two logs from then on.
+local OLD_CAMPAIGN, OLD_COMMIT = { text = "campaign two changes behind" }, { text = "commit two changes behind" }
+local HANDOVER_MAX = 1 -- Seconds by which a follower may apply an entry after its leader has stepped down.
 
--- After a power loss, the candidate started with at least two entries beyond its commit index.
+-- A power loss took bytes of the candidate's WAL, and it started with at least two entries beyond its commit index.
 function causes.torn_commit_index(run)
-  local member = breaker_of(run.finding, "campaign two changes behind")
-  local power_loss = member and last(run:select("power off", nil, member), run.time)
-  local start = power_loss and last(run:select("log", evidence.RECOVERY, member), run.time)
-  if not start or start.time < power_loss.time or evidence.is_tampered(run, member, 0) then return false end
+  local breach = run:select("breach", OLD_CAMPAIGN)[1]
+  local member = breach and breach.machine
+  local start = member and last(run:select("log", evidence.RECOVERY, member), breach.time)
+  if not start or evidence.is_tampered(run, member, 0) then return nil end
 
-  return start.last_index - start.commit >= 2 and evidence.is_recent(run, start, evidence.DORMANT_MAX)
+  local is_torn = last(run:lost(member, "%.wal$"), start.time) ~= nil
+  return is_torn and start.last_index - start.commit >= 2 and damage.cluster(breach.time) or nil
 end
-
----@type fun(line: table): string
-local function voters_in(line) return table.concat(line.voters, " ") end
 
 -- The member's Raft started with an uncommitted entry, and has more voters than before its restart.
 ---@param run table
@@ -36,32 +32,51 @@ local function has_forgotten_removal(run, member)
   local before, now = last(switches, evidence.started(run, member)), last(switches)
   if not (start and before and now) or evidence.is_tampered(run, member, 0) then return false end
 
-  return start.last_index > start.commit and #now.voters == #before.voters + 1
+  local has_exited = evidence.first(run:select("stopped", nil, member), start.time) ~= nil
+  return not has_exited and start.last_index > start.commit and #now.voters == #before.voters + 1
 end
 
--- No member has led since such a restart.
+-- No member has led since such a restart, although an election was due.
 function causes.forgotten_removal(run)
   local election = last(run:select("role", { role_name = "leader" }))
   for _, restart in ipairs(election and run:select("restart") or {}) do
-    if restart.time > election.time and has_forgotten_removal(run, restart.machine) then return true end
+    if restart.time > election.time and has_forgotten_removal(run, restart.machine) then
+      return damage.cluster(restart.time + 2 * leaders.election_timeout(run, restart.machine))
+    end
+  end
+end
+
+---Only a leader hands changes to its apply loop without waiting for them.
+---@param run table
+---@param member string
+---@param time number
+---@return boolean is_behind another member has applied a change that this one has only committed, as the leader
+local function lags_as_leader(run, member, time)
+  local own = run:configuration(member, time)
+  for _, other in ipairs(own and run:select("configuration") or {}) do
+    local is_ahead = other.time > own.time and other.time <= time
+      and table.concat(other.voter_ids, " ") ~= table.concat(own.voters, " ")
+    local election = is_ahead and last(leaders.elections(run, member), other.time)
+    if election and election.time >= evidence.started(run, member, time) then
+      local step_down = evidence.first(run:select("role", nil, member), election.time + 1e-9)
+      if not step_down or evidence.running_time(run, other.machine, step_down.time, other.time) <= HANDOVER_MAX then
+        return true
+      end
+    end
   end
   return false
 end
 
--- Within the leader's term, a follower has applied a change that the leader has not.
 function causes.two_changes_unapplied(run)
-  local member = breaker_of(run.finding, "commit two changes behind")
-  if not member then return false end
-
-  local election = last(run:select("role", { role_name = "leader" }, member))
-  local switch = last(run:select("log", evidence.CONFIGURATION, member))
-  if not (election and switch) or evidence.is_tampered(run, member, 0) then return false end
-
-  for _, line in ipairs(run:select("log", evidence.CONFIGURATION)) do
-    local is_ahead = line.machine ~= member and voters_in(line) ~= voters_in(switch)
-    if is_ahead and line.time > math.max(election.time, switch.time) then return true end
+  local damages = {}
+  for _, rule in ipairs { OLD_COMMIT, OLD_CAMPAIGN } do
+    local breach = run:select("breach", rule)[1]
+    local member = breach and breach.machine
+    if member and lags_as_leader(run, member, breach.time) and not evidence.is_tampered(run, member, 0) then
+      damages[#damages + 1] = damage.cluster(breach.time)
+    end
   end
-  return false
+  return damages
 end
 
 -- The sender had already stepped down into a later term than that of its message.

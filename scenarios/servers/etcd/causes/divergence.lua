@@ -4,7 +4,7 @@
 --   numbering  One side is a revision ahead for each such write, so replies from the two sides disagree about any key.
 --              This is ruled out once each side has acknowledged a put after one of the other side.
 --   hashes     One of etcd's corruption checks compares the two sides.
-local evidence = require "causes.evidence"
+local damage, evidence = require "causes.damage", require "causes.evidence"
 
 local last, started, covers, is_write = evidence.last, evidence.started, evidence.covers, evidence.is_write
 
@@ -13,6 +13,7 @@ local causes = {}
 -- Faultline reads every member's store soon after a write, unless a fault delays that.
 local WINDOW = 15
 local CHANGE_TIME = 7 -- etcd refuses a change of members for 5 s after the last one, and no client reads meanwhile.
+local REPLY_CHECKERS = { history = true, monotone = true, durability = true, store = true, watch = true, lease = true }
 local COMMIT_DELAY_MAX = 0.15 -- etcd commits its database every 100 ms.
 
 ---@param a string
@@ -53,9 +54,9 @@ end
 
 ---@param run table
 ---@param rejected table call
----@return boolean
-local function shows_in_contents(run, rejected)
-  local finding, differing = run.finding, writes_beside_reads(rejected.operations)
+---@return table[] writes whose keys may differ between members
+local function differing_writes(run, rejected)
+  local differing = writes_beside_reads(rejected.operations)
   -- A later transaction that depends on such a key can spread the difference to the keys that it writes.
   for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
     if call.time > rejected.time and share_a_key(call.operations or {}, differing) then
@@ -64,7 +65,14 @@ local function shows_in_contents(run, rejected)
       end
     end
   end
-  local call = evidence.failed_call(run)
+  return differing
+end
+
+---@param run table
+---@param rejected table call
+---@return boolean
+local function shows_in_contents(run, rejected)
+  local finding, differing, call = run.finding, differing_writes(run, rejected), evidence.failed_call(run)
   return finding.key and share_a_key({ finding }, differing)
     or finding.request == "txn" and call and share_a_key(call.operations or {}, differing)
 end
@@ -142,28 +150,23 @@ local function was_replayed(run, call)
     and evidence.running_time(run, member, put.time, death.time) <= COMMIT_DELAY_MAX
 end
 
--- Only these signatures of the checker `assertion` or `expect` reach this condition: a member refuses to start, or the
--- cluster has a corruption alarm.
 ---@param run table
 ---@param call table a rejected transaction
----@return boolean
-local function shows_in_hashes(run, call)
-  for _, pattern in ipairs { "found different hash values", "hashes must match", "hash %d+.* hash %d+" } do
-    if evidence.first(run:select("log", pattern), call.reply.time) then return true end
-  end
-  return false
+---@return boolean has_diverged some member has applied it without a waiting client
+local function has_diverged(run, call)
+  local has_peers = second_members_commit(run, call.time) ~= nil
+  return (has_peers or was_replayed(run, call)) and not evidence.is_tampered(run, nil, call.time)
 end
 
+---The rejecting member and the others each contradict a client, so no part of the cluster remains trustworthy.
 ---@param run table
----@param call table a rejected transaction
+---@param call table a transaction about which the members have diverged
 ---@param count integer of the requests that may have taken a revision on only some members
----@return boolean
-local function explains(run, call, count)
+---@return boolean has_shown the finding compares replies of the two sides
+local function shows_in_replies(run, call, count)
   local finding, member = run.finding, call.reply.member
   local has_replayed = was_replayed(run, call)
-  local has_peers = second_members_commit(run, call.time) ~= nil
-  if not (has_peers or has_replayed) or evidence.is_tampered(run, nil, call.time) then return false end
-  if finding.checker == "assertion" or finding.checker == "expect" then return shows_in_hashes(run, call) end
+  if not REPLY_CHECKERS[finding.checker] then return false end
 
   -- A single member sends no message that would show its commits.
   local has_applied = evidence.first(run:select("commit", nil, finding.member), call.time)
@@ -243,13 +246,21 @@ function causes.diverging_transaction(run)
       if candidate and is_recent_divergence(run, candidate) then rejected[#rejected + 1] = candidate end
     end
   end
-  if #rejected == 0 then return false end
+  if #rejected == 0 then return nil end
 
-  local count = #rejected + count_later_deletions(run, rejected)
+  local damages, count = {}, #rejected + count_later_deletions(run, rejected)
   for _, call in ipairs(rejected) do
-    if explains(run, call, count) then return true end
+    if has_diverged(run, call) then
+      local mismatch = damage.first_mismatch(run, call.reply.time)
+      if mismatch then return damage.cluster(mismatch.time) end
+      if shows_in_replies(run, call, count) then return damage.cluster(call.time) end
+
+      for _, write in ipairs(differing_writes(run, call)) do
+        damages[#damages + 1] = { key = write.key, range_end = write.range_end, since = call.time }
+      end
+    end
   end
-  return false
+  return damages
 end
 
 -- The member rejected writes for lack of space, and showed no later write before it restarted without the alarm.

@@ -7,6 +7,7 @@ evidence.DORMANT_MAX = 60
 -- Filters for log lines that Faultline has parsed, in the format of any version.
 evidence.CONFIGURATION = { reports = "configuration" }
 evidence.RECOVERY = { reports = "recovery" }
+evidence.INSTALLED = { reports = "installed snapshot" }
 
 ---@param events table[]
 ---@param time? number
@@ -27,6 +28,18 @@ function evidence.first(events, time)
 end
 
 local last, first = evidence.last, evidence.first
+
+---@param run table
+---@return string[] members that have started
+function evidence.members(run)
+  local members, is_listed = {}, {}
+  for _, start in ipairs(run:select("start")) do
+    if start.machine:find "^m" and not is_listed[start.machine] then
+      members[#members + 1], is_listed[start.machine] = start.machine, true
+    end
+  end
+  return members
+end
 
 ---@param run table
 ---@param member string

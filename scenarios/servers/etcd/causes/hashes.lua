@@ -1,5 +1,5 @@
 -- Conditions for false alarms of the corruption checks.
-local evidence = require "causes.evidence"
+local damage, evidence = require "causes.damage", require "causes.evidence"
 
 local COMPACTION = "finished scheduled compaction"
 -- A mismatch in the check that follows a compaction, by version.
@@ -40,23 +40,36 @@ end
 ---@param member string
 ---@param revision integer|string
 ---@param time number
----@return boolean has_compacted the member's hash at that time was one of the compacted store
+---@return boolean has_compacted by that time, the member had finished a compaction at that revision or a later one
 local function has_compacted(run, member, revision, time)
   for _, line in ipairs(run:select("log", COMPACTION, member)) do
     local compacted = tonumber(line.text:match(COMPACTION .. "%D*(%d+)"))
-    if compacted >= tonumber(revision) and line.time <= time - TRANSIT_MAX then return true end
+    if compacted >= tonumber(revision) and line.time <= time then return true end
   end
   return false
 end
 
+---A check may wait for seconds between hashing and comparing, so its line does not tell when the hashes were taken.
+---@param run table
+---@param mismatch table
+---@return number time before which its check has hashed nothing
+local function check_began(run, mismatch)
+  if not mismatch.text:find '"msg"' then return mismatch.time - TRANSIT_MAX end -- 3.4 does not log the end of a check.
+
+  local ends = run:select("log", "finished peer corruption check", mismatch.machine)
+  local previous = evidence.last(ends, mismatch.time - 1e-9)
+  return math.max(previous and previous.time or 0, evidence.started(run, mismatch.machine, mismatch.time))
+end
+
 ---@param run table
 ---@param revision string
----@param time number
----@return boolean
-local function was_compacting(run, revision, time)
+---@param mismatch table
+---@return boolean was_compacting some member's compaction at that revision has overlapped the check
+local function was_compacting(run, revision, mismatch)
   for _, pattern in ipairs { "compact tree index", "store.index: compact" } do
     for _, start in ipairs(run:select("log", pattern .. "%D*" .. revision .. "%f[%D]")) do
-      if start.time < time and not has_compacted(run, start.machine, revision, time) then return true end
+      local has_ended_before = has_compacted(run, start.machine, revision, check_began(run, mismatch))
+      if start.time < mismatch.time and not has_ended_before then return true end
     end
   end
   return false
@@ -81,12 +94,7 @@ end
 ---@return boolean
 local function meets_stored_hash(run, revision, time)
   local stored = (agreed_results(run, revision) or {})[1]
-  if not stored or stored.time > time or had_key(run, revision) then return false end
-
-  for _, start in ipairs(run:select("log", "^%$ etcd ")) do
-    if start.machine ~= stored.machine and not has_compacted(run, start.machine, revision, time) then return true end
-  end
-  return false
+  return stored ~= nil and stored.time <= time and not had_key(run, revision)
 end
 
 -- The member refuses to start.
@@ -99,25 +107,46 @@ local function fails_initial_check(run)
       revision, compacted = line.text:match 'local%-member%-revision":(%d+),"local%-member%-compact%-revision":(%d+)'
     end
     if revision and evidence.is_recent(run, line, 1) and not had_key(run, tonumber(revision)) then
-      return was_compacting(run, compacted, line.time) or meets_stored_hash(run, tonumber(revision), line.time)
+      return was_compacting(run, compacted, line) or meets_stored_hash(run, tonumber(revision), line.time)
     end
   end
   return false
 end
 
--- The line does not say which revision was hashed. If its hash was a stored one, a peer has just compacted there.
+---@param run table
+---@param from integer
+---@param time number
+---@return boolean may_be the store had no key at that revision, or at a later one that a client had seen by that time
+local function may_have_been_empty(run, from, time)
+  if not had_key(run, from) then return true end
+
+  local is_tried = {}
+  for _, reply in ipairs(run:select("return")) do
+    if reply.time <= time and reply.revision > from and not is_tried[reply.revision] then
+      if not had_key(run, reply.revision) then return true end
+      is_tried[reply.revision] = true
+    end
+  end
+  return false
+end
+
+-- The line does not say which revision was hashed. A follower that has compacted there answers with the hash that it
+-- stored then, which tells the revision however late the leader compares.
 ---@param run table
 ---@param mismatch table
 ---@return boolean
 local function fails_periodic_check(run, mismatch)
-  local compacted = mismatch.text:match '"leader%-compact%-revision":(%d+)'
-  local results = compacted and agreed_results(run, compacted)
-  if results and results[2] and was_compacting(run, compacted, mismatch.time) then return true end
+  local answer = mismatch.text:match '"follower%-hash":(%d+)'
+  local stored = answer and evidence.last(run:select("log", COMPACTION .. '.*"hash":' .. answer .. "%D"), mismatch.time)
+  if stored then
+    local revision = tonumber(stored.text:match(COMPACTION .. "%D*(%d+)"))
+    if agreed_results(run, revision) and not had_key(run, revision) then return true end
+  end
 
-  local latest = evidence.last(run:select("log", COMPACTION), mismatch.time)
-  local revision = latest and tonumber(latest.text:match(COMPACTION .. "%D*(%d+)"))
-  return revision ~= nil and not has_compacted(run, mismatch.machine, revision, mismatch.time)
-    and meets_stored_hash(run, revision, mismatch.time)
+  local compacted = mismatch.text:match '"follower%-compact%-revision":(%d+)'
+  local results = compacted and agreed_results(run, compacted)
+  return results and results[2] and was_compacting(run, compacted, mismatch)
+    and may_have_been_empty(run, tonumber(compacted), mismatch.time) or false
 end
 
 -- 3.4 stores no hash, and its line has the revision.
@@ -130,7 +159,7 @@ local function fails_old_periodic_check(run, mismatch)
 
   local compacted = latest.text:match(COMPACTION .. "%D*(%d+)")
   for _, start in ipairs(run:select("log", "^%$ etcd ")) do
-    if not has_compacted(run, start.machine, compacted, mismatch.time) then return true end
+    if not has_compacted(run, start.machine, compacted, check_began(run, mismatch)) then return true end
   end
   return false
 end
@@ -147,37 +176,69 @@ local function fails_own_check(run, mismatch, revision)
   local ended = evidence.last(run:select("log", COMPACTION, member), mismatch.time)
   local begun = evidence.last(run:select("log", "compact tree index", member), mismatch.time)
   if begun and (not ended or ended.time < begun.time) then return true end
-  return ended ~= nil and evidence.running_time(run, member, ended.time, mismatch.time) <= TRANSIT_MAX
+  if not ended then return false end
+  return ended.time > check_began(run, mismatch)
+    or evidence.running_time(run, member, ended.time, mismatch.time) <= TRANSIT_MAX
 end
 
--- A hash leaves out what a compaction deletes, unless there is no key to keep. An expectation must have failed on a
--- reply that shows the alarm.
-function causes.hash_of_empty_store(run)
-  if run.finding.checker == "assertion" then return fails_initial_check(run) end
-
-  local shows_alarm = false
-  for _, call in ipairs(run:select("invoke")) do
-    if call.reply and call.reply.time == run.time then
-      shows_alarm = shows_alarm or call.request_name == "Alarm" or call.reply.status_name == "corrupt cluster"
-    end
-  end
-  if not shows_alarm then return false end
-
-  local periodic = run:select("log", "hashes must match")[1]
-  if periodic then return fails_periodic_check(run, periodic) end
-  periodic = run:select("log", OLD_MISMATCH)[1]
-  if periodic then return fails_old_periodic_check(run, periodic) end
+---@param run table
+---@param mismatch table
+---@return boolean
+local function is_false_mismatch(run, mismatch)
+  if mismatch.text:find "hashes must match" then return fails_periodic_check(run, mismatch) end
+  if mismatch.text:find(OLD_MISMATCH) then return fails_old_periodic_check(run, mismatch) end
 
   for _, pattern in ipairs(OWN_MISMATCH) do
-    local line = run:select("log", pattern)[1]
-    if line then return fails_own_check(run, line, tonumber(line.text:match(pattern))) end
+    local revision = mismatch.text:match(pattern)
+    if revision then return fails_own_check(run, mismatch, tonumber(revision)) end
   end
-
   for _, pattern in ipairs(AFTER_COMPACTION) do
-    local line = run:select("log", pattern)[1]
-    if line then return meets_stored_hash(run, tonumber(line.text:match(pattern)), line.time) end
+    local revision = mismatch.text:match(pattern)
+    if revision then return meets_stored_hash(run, tonumber(revision), mismatch.time) end
   end
   return false
+end
+
+---@param run table
+---@return table? mismatch the line of the check that has raised the corruption alarm, if that is still active
+---@return table? alarm
+local function accusation(run)
+  local disarmed = evidence.last(run:select("log", "alarm disarmed.*CORRUPT"))
+  local cleared = disarmed and disarmed.time or 0
+  local since = cleared
+  local mismatch
+  repeat -- The check at a member's start ends that member, and raises no alarm.
+    mismatch = damage.first_mismatch(run, since)
+    since = mismatch and mismatch.time + 1e-9
+  until not (mismatch and (mismatch.text:find "found different hash values" or mismatch.text:find "'s hash %d+ "))
+  if not mismatch or evidence.is_tampered(run, nil, 0) then return end
+
+  local alarm = evidence.first(run:select("log", "alarm raised.*CORRUPT"), cleared) -- It may precede the line.
+    or evidence.first(run:select("log", "alarm CORRUPT raised"), cleared)
+  return alarm and mismatch, alarm
+end
+
+-- A hash leaves out what a compaction deletes, unless there is no key to keep.
+function causes.hash_of_empty_store(run)
+  local mismatch, alarm = accusation(run)
+  if mismatch and is_false_mismatch(run, mismatch) then return damage.cluster(alarm.time) end
+
+  local has_exited = run.finding.checker == "assertion" and run.finding.member
+  return has_exited and fails_initial_check(run) and damage.process(run) or nil
+end
+
+-- A process has cached a hash for revision 0. Either it has accused others with that, or the audit has got it.
+function causes.cached_hash_of_revision_zero(run)
+  local mismatch, alarm = accusation(run)
+  local NO_COMPACTION = 'from follower must be less.*"leader%-compact%-revision":%-1'
+  local has_no_compaction = mismatch and mismatch.text:find(NO_COMPACTION)
+  local is_about_hashes = (run.finding.message or ""):find "agree on their hashes"
+  for _, cached in ipairs(run:select("log", 'storing new hash.*"revision":0,')) do
+    if has_no_compaction and mismatch.machine == cached.machine and cached.time <= mismatch.time then
+      return damage.cluster(alarm.time)
+    end
+    if is_about_hashes and cached.time >= evidence.started(run, cached.machine) then return damage.cluster(run.time) end
+  end
 end
 
 return causes

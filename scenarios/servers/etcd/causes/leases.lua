@@ -4,6 +4,7 @@ local evidence, leaders = require "causes.evidence", require "causes.leaders"
 
 local last, first, started = evidence.last, evidence.first, evidence.started
 
+local RAFT_LOOPS = { "(*node).run", "(*raftNode).start.func1" }
 local RAFT_FUNCTIONS = { node = true, raftNode = true, MemoryStorage = true } -- By the type of their receiver.
 
 local causes = {}
@@ -124,6 +125,10 @@ local function last_stall(run, member, time)
     local holds_raft = RAFT_FUNCTIONS[(fault.held_in or ""):match "^%(%*(%w+)%)"]
     if fault.time <= time and (fault.fault == "disk stalled" or holds_raft) then stall = fault end
   end
+  for _, loop in ipairs(RAFT_LOOPS) do
+    local hold = last(run:holds(member, loop), time)
+    if hold and not (stall and stall.time > hold.time) then stall = hold end
+  end
   return stall
 end
 
@@ -139,14 +144,34 @@ function causes.revocation_after_stall(run)
     and not causes.promotion_after_demotion(run)
 end
 
--- The member tracks the expiry of a lease that was granted after it had stepped down. It had led too briefly to
--- finish the promotion of its lessor.
+---A leader promotes its lessor while it applies the first entry of its term. Once that entry is applied, no demotion
+---can overtake the promotion. A dropped change becomes another empty entry, which promotes the lessor again.
+---@param run table
+---@param election table
+---@param step_down table
+---@return boolean
+local function has_finished_promotion(run, election, step_down)
+  local member = election.machine
+  local dropped = last(run:select("log", "ignoring conf change", member), step_down.time)
+  if dropped and dropped.time >= election.time then
+    return evidence.running_time(run, member, dropped.time, step_down.time) > 3 * leaders.election_timeout(run, member)
+  end
+
+  local applied = run:applied(member, step_down.time)
+  if applied and applied.term == election.term then return true end
+
+  for _, reply in ipairs(evidence.accepted_puts(run, election.time)) do
+    if reply.member == member and reply.time <= step_down.time then return true end
+  end
+  return evidence.running_time(run, member, election.time, step_down.time) > 3 * leaders.election_timeout(run, member)
+end
+
+-- The member tracks the expiry of a lease that was granted after it had stepped down, which it did before it had
+-- finished the promotion of its lessor.
 function causes.promotion_after_demotion(run)
   local proposal, election, step_down = late_revocation(run)
   local grant = proposal and grant_of(run)
-  return grant and grant.reply.time > step_down.time
-    and evidence.running_time(run, proposal.machine, election.time, step_down.time)
-      <= 3 * leaders.election_timeout(run, proposal.machine)
+  return grant and grant.reply.time > step_down.time and not has_finished_promotion(run, election, step_down)
 end
 
 -- The lease expired by the member's earlier term. It revokes the lease right after a new election, which extended it.
@@ -269,7 +294,7 @@ end
 -- lease lasted as long as that leader had promised.
 function causes.proxy_repeats_renewal(run)
   local finding, election = run.finding, last(leaders.elections(run))
-  if not finding.renewal_proxied or election.time >= finding.renewal_sent_at then return false end
+  if not (finding.renewal_proxied and finding.gone_at) or election.time >= finding.renewal_sent_at then return false end
   for _, earlier in ipairs(leaders.elections(run)) do
     if leaders.stale(run, earlier.machine, finding.renewal_sent_at) then return false end
   end
@@ -285,8 +310,12 @@ local function has_checkpoints(run) return run:select("log", "^%$ etcd .*[cC]hec
 local function obsolete_checkpoint(run)
   local finding, grant = run.finding, grant_of(run)
   if not grant or finding.ttl <= CHECKPOINT_AGE or not has_checkpoints(run) then return end
+  if not (finding.gone_at or finding.remaining) then return end
+
   local election = first(leaders.elections(run), finding.renewal_sent_at)
   local ends = finding.gone_at or run.time + finding.remaining + 1
+  if ends >= finding.renewal_sent_at + finding.ttl then return end
+
   -- The lessor looks for due checkpoints twice a second, and rounds the remaining time.
   if election and ends >= election.time + finding.ttl - CHECKPOINT_AGE - 2 then
     return grant.reply.time + CHECKPOINT_AGE
@@ -394,6 +423,36 @@ function causes.wall_clock_lease(run)
     end
   end
   return delay > 0 and run.time - finding.due_at <= delay
+end
+
+---@param condition fun(run: table): any one of those above, about the proposal to revoke `run.finding.lease`
+---@return fun(run: table): table[] cause that asks it about each lease of a finding, whatever the checker
+function causes.revoked_lease(condition)
+  return function(run)
+    local damages = {}
+    for _, name in ipairs { "lease", "winner_lease" } do
+      local lease = run.finding[name]
+      local granted = lease and run:select("return", { lease_id = lease })[1]
+      local ttl = name == "lease" and run.finding.ttl or granted and granted.ttl
+      local finding = { lease = lease, ttl = ttl, gone_at = name == "lease" and run.finding.gone_at or nil }
+      local view = setmetatable({ finding = finding }, { __index = run })
+      if lease and ttl and condition(view) then
+        damages[#damages + 1] = { lease = lease, since = math.min(expiries(view)[1].time, run.time) }
+      end
+    end
+    return damages
+  end
+end
+
+---@param condition fun(run: table): any one of those above, about the renewal that a finding names
+---@return fun(run: table): table? cause
+function causes.lost_renewal(condition)
+  return function(run)
+    local finding = run.finding
+    local is_revived = finding.rule == "lease renewed after its revocation in an old term" and run.has_symptom
+    local since = finding.ttl and finding.renewal_sent_at or is_revived and finding.sent_at
+    return finding.lease and since and condition(run) and { lease = finding.lease, since = since } or nil
+  end
 end
 
 return causes

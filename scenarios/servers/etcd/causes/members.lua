@@ -1,5 +1,5 @@
 -- Conditions for bugs in membership, and for panics.
-local evidence = require "causes.evidence"
+local damage, evidence = require "causes.damage", require "causes.evidence"
 
 local last, started, logged = evidence.last, evidence.started, evidence.logged
 local is_in_stack, is_recent = evidence.is_in_stack, evidence.is_recent
@@ -15,9 +15,16 @@ local function id_of(run, member)
   return identity and ("%x"):format(identity.member_id)
 end
 
--- The wrong flag is stored, so it can show at any later time.
+-- A member has applied an update of a learner, and lists it as a voter. The wrong flag is stored.
 function causes.updated_learner(run)
-  return run:select("log", "updated member.*" .. run.finding.listed_id, run.finding.member)[1]
+  local member, id = run.finding.member, run.finding.listed_id
+  if not (member and id) or run.finding.learner ~= false then return nil end
+
+  for _, update in ipairs(run:select("log", "updated member.*" .. id, member)) do
+    for _, learner in ipairs((run:configuration(member, update.time) or { learners = {} }).learners) do
+      if learner == id then return { member = id, since = update.time } end
+    end
+  end
 end
 
 -- The first configuration that a process logs is that of its snapshot.
@@ -96,14 +103,17 @@ function causes.status_of_removed_member(run)
   return id and is_in_stack(run, "maintenanceServer%)%.Status") and run:select("log", "removed member.*" .. id)[1]
 end
 
--- The member that served the read still led, in a configuration whose only voter is another member.
+-- The member has served a read while it still led, in a configuration whose only voter is another member.
 function causes.read_on_removed_leader(run)
   local member = run.finding.member
+  local has_served = member and (run.has_symptom or evidence.revisions_behind(run.finding))
+  if not has_served then return nil end
+
   local id, role = id_of(run, member), last(run:select("role", nil, member))
   local switch = last(run:select("log", evidence.CONFIGURATION, member))
-  if not (id and role and switch) then return false end
-
-  return #switch.voters == 1 and switch.voters[1] ~= id and role.role_name == "leader" and is_recent(run, switch, 10)
+  if not (id and role and switch) or #switch.voters ~= 1 or switch.voters[1] == id then return nil end
+  if role.role_name ~= "leader" or not is_recent(run, switch, 10) then return nil end
+  return { member = member, since = switch.time, until_restart = true }
 end
 
 -- The last leader has applied its own removal and stopped. The other voter has not restarted, and still counts it.
@@ -121,7 +131,8 @@ function causes.stranded_voter(run)
 
   local restart = last(run:select("restart", nil, own.machine))
   local has_restarted = restart and restart.time > removal.time
-  return not has_restarted and (own.voters[1] == leader_id or own.voters[2] == leader_id)
+  local counts_leader = own.voters[1] == leader_id or own.voters[2] == leader_id
+  return not has_restarted and counts_leader and damage.cluster(exit.time)
 end
 
 -- A sole voter commits its first entry with one sync. Longer syncs are stalls, which do not count.
@@ -146,7 +157,7 @@ function causes.read_before_first_commit(run)
       misses_write = true
     end
   end
-  return misses_write and is_recent(run, own, 10)
+  return misses_write and is_recent(run, own, 10) and { member = member, since = own.time, until_restart = true }
 end
 
 ---@type fun(run: table, member: string): boolean
@@ -208,10 +219,9 @@ end
 -- reached the transport: between those steps it waits for that request.
 function causes.stop_beside_silent_peer(run)
   local STOP_TIME_MAX = 10 -- Without the bug; a failed transfer takes 7 s.
-  local named = (run.finding.message or ""):match "for (m%d+) to stop"
+  local has_served = false
   for _, reply in ipairs(run:select("return", { status_name = "ok" })) do
-    -- Another expectation is about this member only if no request has been sent, or none can succeed without it.
-    if not named and reply.time > run.time - STOP_TIME_MAX then return false end
+    has_served = has_served or reply.time > run.time - STOP_TIME_MAX
   end
 
   for _, signal in ipairs(run:select("log", "received[%a ]* signal.* shutting down")) do
@@ -222,13 +232,17 @@ function causes.stop_beside_silent_peer(run)
     end
     local has_transferred = evidence.first(run:select("log", "leadership transfer", member), signal.time)
     local is_overdue = evidence.running_time(run, member, signal.time, run.time) >= STOP_TIME_MAX
-    if (named or member) == member and has_transferred and is_overdue and not has_ended then
-      for _, fault in ipairs(silencing_faults(run, member)) do
-        if fault.time <= signal.time and has_led_between(run, member, fault.time, signal.time) then return true end
+    for _, fault in ipairs(has_transferred and is_overdue and not has_ended and silencing_faults(run, member) or {}) do
+      if fault.time <= signal.time and has_led_between(run, member, fault.time, signal.time) then
+        -- An expectation names no member. It is about this one only if no request can succeed without it.
+        local since = signal.time + STOP_TIME_MAX
+        local awaited = (run.finding.message or ""):match "for (m%d+) to stop"
+        local has_stopped_all = not awaited and run.finding.checker == "expect" and not has_served
+        if awaited == member or has_stopped_all then return damage.cluster(since) end
+        return { member = member, since = since, until_restart = true }
       end
     end
   end
-  return false
 end
 
 -- A shutdown waits 7 s for the requests in flight. A fatal error prints no stack.

@@ -1,5 +1,5 @@
 -- Conditions for bugs in snapshots and the WAL.
-local evidence = require "causes.evidence"
+local damage, evidence = require "causes.damage", require "causes.evidence"
 
 local last, started, logged = evidence.last, evidence.started, evidence.logged
 
@@ -12,8 +12,24 @@ local APPLYING = "applying snapshot"
 ---@param since number
 ---@return number time at which the member next completed the installation of a snapshot
 local function installed(run, member, since)
-  local line = evidence.first(run:select("log", { reports = "installed snapshot" }, member), since)
+  local line = evidence.first(run:select("log", evidence.INSTALLED, member), since)
   return line and line.time or math.huge
+end
+
+---With the fix, a lock keeps a defragmentation out from the opening of a snapshot's database to the change of backends.
+---@param run table
+---@param snapshot table the line in which a member begins to install one
+---@param finish table the line that ends a defragmentation
+---@return boolean is_apart the log shows that the defragmentation ran before or after that period
+local function is_apart(run, snapshot, finish)
+  local member = snapshot.machine
+  local opened = evidence.first(run:select("log", "opened snapshot backend", member), snapshot.time)
+  if not opened then return false end
+
+  local restored = evidence.first(run:select("log", "restored mvcc store", member), opened.time)
+  local start = last(run:select("log", '"msg":"defragmenting"', member), finish.time)
+  local copied = start and evidence.first(run:select("log", "finished defragmenting", member), start.time)
+  return (copied or finish).time <= opened.time or start ~= nil and restored ~= nil and start.time >= restored.time
 end
 
 ---@param run table
@@ -28,7 +44,7 @@ local function overwritten(run, member, time)
   local finish = evidence.first(run:select("log", "finished defragment", member), snapshot.time)
   if finish and finish.time <= time and snapshot.time >= started(run, member, finish.time) then
     local start = last(run:select("log", "starting[%a ]* defragment", member), finish.time)
-    return start and start.time <= installed_at and finish.time or nil
+    return start and start.time <= installed_at and not is_apart(run, snapshot, finish) and finish.time or nil
   end
 
   -- A member that stops before it has installed a snapshot still has the database of the one before.
@@ -37,19 +53,38 @@ local function overwritten(run, member, time)
   return nil
 end
 
--- The member runs on the right database until it restarts, but it reads the wrong file when it sends a snapshot.
+---The log does not show which rename came last, so the damage is disproved once the member acknowledges a put.
+---@param run table
+---@param member string
+---@param since number
+---@return boolean
+local function may_be_wrong(run, member, since)
+  local view = setmetatable({ finding = { member = member, lost_disk = run.finding.lost_disk } }, { __index = run })
+  return evidence.is_first_sign(view, since) or damage.first_mismatch(run, since) ~= nil
+end
+
+---A member runs on the right database until it restarts, but it reads the wrong file when it sends a snapshot.
+---@param run table
+---@param member string
+---@return number? time at which it has loaded a database that a defragmentation had put back
+local function loaded_old_copy(run, member)
+  local time = overwritten(run, member, run.time)
+  local load = time and evidence.first(run:select("restart", nil, member), time)
+  if not load then
+    load = last(run:select("receive", { message_name = "MsgSnap" }, member))
+    if not (load and overwritten(run, load.from, load.time)) then return nil end
+  end
+  return may_be_wrong(run, member, load.time) and load.time or nil
+end
+
 function causes.defragmentation_during_snapshot(run)
   local member = run.finding.member
   if (run.finding.message or ""):find "cannot commit tx" then -- The old backend was closed under a defragmentation.
     local closing, finish = logged(run, member, "closing old backend"), logged(run, member, "finished defragment")
-    return closing and finish and closing.time <= finish.time and evidence.is_recent(run, closing, 1)
+    local is_overlapping = closing and finish and closing.time <= finish.time and evidence.is_recent(run, closing, 1)
+    return is_overlapping and damage.process(run)
   end
-
-  local time = overwritten(run, member, run.time)
-  local restart = time and evidence.first(run:select("restart", nil, member), time)
-  if restart then return evidence.is_first_sign(run, restart.time) end
-  local transfer = last(run:select("receive", { message_name = "MsgSnap" }, member))
-  return transfer and overwritten(run, transfer.from, transfer.time) and evidence.is_first_sign(run, transfer.time)
+  return damage.stores(run, loaded_old_copy)
 end
 
 -- The member deleted the file as obsolete, and then looked for it. 3.4 does not log the name that it looks for.
@@ -61,46 +96,70 @@ function causes.two_snapshots(run)
   return applying and deletion and deletion.time >= applying.time and evidence.is_recent(run, applying, 5)
 end
 
--- Raft accepted the snapshot, and the power failed before the member had moved its file into place. It has
--- not got through a start since.
+---With the fix, the file's name is durable before Raft hears of the snapshot.
+---@param run table
+---@param member string
+---@return table? loss of the name of a database whose snapshot Raft had accepted
+local function lost_snapshot_name(run, member)
+  local ACCEPTED = "restored snapshot %[index: (%d+)"
+  for _, loss in ipairs(run:lost(member, "/snap/%x*%.?%a*%.?db$")) do
+    local accepted = not loss.offset and last(run:select("log", ACCEPTED, member), loss.time)
+    local name = accepted and ("/%016x.snap.db"):format(tonumber(accepted.text:match(ACCEPTED)))
+    -- If the member had moved the file into place, the power loss may have undone both of its names.
+    local is_missed = name and loss.path:find "/db$" and logged(run, member, "snapshot file doesn't exist")
+    local has_started_since = evidence.first(run:select("role", nil, member), loss.time + 1e-9)
+    if name and (loss.path:sub(-#name) == name or is_missed) and not has_started_since then return loss end
+  end
+end
+
 function causes.lost_snapshot_file(run)
-  local accepted = last(run:select("log", "restored snapshot %[index", run.machine))
-  local loss = accepted and evidence.first(run:select("power off", nil, run.machine), accepted.time)
-  return loss and started(run, run.machine, loss.time - 1e-9) <= accepted.time
-    and installed(run, run.machine, accepted.time) > loss.time and not causes.two_snapshots(run)
-    and not evidence.first(run:select("role", nil, run.machine), loss.time + 1e-9)
-    and not evidence.is_tampered(run, run.machine, loss.time)
+  local damages = {}
+  for _, member in ipairs(evidence.members(run)) do
+    local loss = lost_snapshot_name(run, member)
+    local is_replaced = loss and evidence.first(run:select("wipe", nil, member), loss.time)
+    if loss and not is_replaced and not evidence.is_tampered(run, member, loss.time) then
+      damages[#damages + 1] = { member = member, since = loss.time, until_restart = true }
+    end
+  end
+  return damages
 end
 
 local LOADED = 'kvstore restored.*"current%-rev":(%d+)'
-local WRITE_BACK = 60 -- The kernel makes a rename durable within that time.
 
 ---@param run table
 ---@param member string
 ---@param index integer of a snapshot
----@return table? line in which its process found that snapshot's database under its former name. 3.7 does not list the
+---@param since number
+---@return table? line in which a process found that snapshot's database under its former name. 3.7 does not list the
 ---folder, and only says that it takes `db` for that database.
-local function skipped_database(run, member, index)
-  if logged(run, member, "constructed a snapshot from WAL record") then
-    return logged(run, member, 'Skipping snapshot backend.*"snapshot%-index":' .. index .. "%D")
+local function skipped_database(run, member, index, since)
+  local pattern = ("unexpected non%%-snap file.*%016x%%.snap%%.db"):format(index)
+  if evidence.first(run:select("log", "constructed a snapshot from WAL record", member), since) then
+    pattern = 'Skipping snapshot backend.*"snapshot%-index":' .. index .. "%D"
   end
-  return logged(run, member, ("unexpected non%%-snap file.*%016x%%.snap%%.db"):format(index))
+  return evidence.first(run:select("log", pattern, member), since)
 end
 
--- The member loaded a snapshot's synced database from `db`. After the power loss, `db` is a file with fewer revisions,
--- and the member lacks no more than those.
-function causes.lost_database_rename(run)
-  local member = run.finding.member
-  local loss = member and last(run:select("power off", nil, member))
-  local snapshot = loss and last(run:select("log", APPLYING, member))
-  if not snapshot or overwritten(run, member, loss.time) then return false end
-  local before, after = last(run:select("log", LOADED, member), loss.time), logged(run, member, LOADED)
-  if not (before and after) or before.time < math.max(snapshot.time, loss.time - WRITE_BACK) then return false end
-  local lost = tonumber(before.text:match(LOADED)) - tonumber(after.text:match(LOADED))
-  return lost > 0 and (evidence.revisions_behind(run.finding) or math.huge) <= lost
-    and skipped_database(run, member, tonumber(snapshot.text:match 'leader%-snapshot%-index":(%d+)'))
-    and evidence.is_first_sign(run, after.time) and not evidence.is_tampered(run, member, snapshot.time)
+---@param run table
+---@param member string
+---@return number? time at which it loaded fewer revisions from `db`, whose rename from a snapshot a power loss undid
+local function loaded_former_database(run, member)
+  for _, loss in ipairs(run:lost(member, "/snap/db$")) do
+    local snapshot = not loss.offset and last(run:select("log", APPLYING, member), loss.time)
+    local index = snapshot and tonumber(snapshot.text:match 'leader%-snapshot%-index":(%d+)')
+    local loads = run:select("log", LOADED, member)
+    local before, after = last(loads, loss.time), evidence.first(loads, loss.time)
+    if index and before and after and before.time >= snapshot.time and not overwritten(run, member, loss.time) then
+      local has_fallen = tonumber(after.text:match(LOADED)) < tonumber(before.text:match(LOADED))
+      if has_fallen and skipped_database(run, member, index, loss.time)
+        and not evidence.is_tampered(run, member, snapshot.time) then
+        return after.time
+      end
+    end
+  end
 end
+
+function causes.lost_database_rename(run) return damage.stores(run, loaded_former_database) end
 
 -- The member saved a snapshot of its own after it had accepted a newer one, and restarted from the older.
 function causes.snapshots_out_of_order(run)

@@ -1,5 +1,5 @@
 -- Conditions for bugs in the store and its watches.
-local evidence, leaders = require "causes.evidence", require "causes.leaders"
+local damage, evidence, leaders = require "causes.damage", require "causes.evidence", require "causes.leaders"
 
 local last, logged = evidence.last, evidence.logged
 
@@ -74,41 +74,56 @@ local function last_of_rewrite(run, revision, key)
   return guess
 end
 
+---@param run table
+---@param revision integer
+---@return table[] damages the keys that the revision's transaction deleted and then put
+local function recreated_keys(run, revision)
+  local damages, is_tried = {}, {}
+  local compacted = last(run:select("log", "compact tree index%D*" .. revision .. "%f[%D]")) or { time = run.time }
+  for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
+    for _, op in ipairs(call.operations or {}) do
+      if op.kind == "put" and op.branch ~= "" and not is_tried[op.key] then
+        is_tried[op.key] = true
+        if last_of_rewrite(run, revision, op.key) == "put" then
+          damages[#damages + 1] = { key = op.key, since = compacted.time }
+        end
+      end
+    end
+  end
+  return damages
+end
+
 -- After a restart the key is absent. Before one, a read of the key ends the process, which logs only the revision.
 function causes.recreated_key_compacted(run)
   local finding = run.finding
-  if finding.checker == "assertion" then
-    local fatal = logged(run, finding.member, "range failed to find revision pair.*revision%-main")
-    local revision = fatal and tonumber(fatal.text:match '"revision%-main":(%d+)')
-    return compaction(run, revision, "compact tree index") and last_of_rewrite(run, revision) == "put"
-  end
-  local revision = finding.absent and finding.other_mod_revision
-  return compaction(run, revision, COMPACTION) and last_of_rewrite(run, revision, finding.key) == "put"
-end
-
--- A process has cached a hash for revision 0. Either the audit got it, or that process accused others with it and the
--- alarm has just shown.
-function causes.cached_hash_of_revision_zero(run)
-  local shows_alarm = false
-  for _, call in ipairs(run:select("invoke")) do
-    if call.reply and run.time - call.reply.time <= 1 then
-      shows_alarm = shows_alarm or call.request_name == "Alarm" or call.reply.status_name == "corrupt cluster"
-    end
+  local fatal = logged(run, finding.member, "range failed to find revision pair.*revision%-main")
+  if fatal then
+    local revision = tonumber(fatal.text:match '"revision%-main":(%d+)')
+    local damages = compaction(run, revision, "compact tree index") and recreated_keys(run, revision) or {}
+    if damages[1] then table.insert(damages, 1, damage.process(run)) end
+    return damages
   end
 
-  local is_about_hashes = (run.finding.message or ""):find "agree on their hashes"
-  for _, cached in ipairs(run:select("log", 'storing new hash.*"revision":0,')) do
-    if is_about_hashes and cached.time >= evidence.started(run, cached.machine) then return true end
-    local accusations = run:select("log", 'from follower must be less.*"leader%-compact%-revision":%-1', cached.machine)
-    if shows_alarm and evidence.first(accusations, cached.time) then return true end
-  end
-  return false
+  local revision = finding.absent == true and finding.other_mod_revision
+  return compaction(run, revision, COMPACTION) and recreated_keys(run, revision) or nil
 end
 
-function causes.compaction_loses_revision(run)
-  local line = compaction(run, run.finding.expected_revision, RESUMED)
-  return line and evidence.is_first_sign(run, line.time)
+---@param run table
+---@param member string
+---@return number? time at which it resumed a compaction, if it then had a lower revision than the compacted one
+local function resumed_behind(run, member)
+  local finding = run.finding
+  for _, line in ipairs(run:select("log", RESUMED, member)) do
+    local revision = tonumber(line.text:match(RESUMED .. "%D*(%d+)"))
+    local state = evidence.first(run:select("applied", nil, member), line.time)
+    -- A client's reply can precede Faultline's own poll.
+    local has_shown = finding.member == member and finding.expected_revision == revision
+      and evidence.is_first_sign(run, line.time)
+    if has_shown or state and state.revision < revision then return line.time end
+  end
 end
+
+function causes.compaction_loses_revision(run) return damage.stores(run, resumed_behind) end
 
 -- The checker has this rule for keys-only reads alone, and uses it only if everything else in the reply is right.
 function causes.keys_only_read(run) return run.finding.rule == "keys-only read omits the lease" end
@@ -145,7 +160,7 @@ local function may_have_been_full(run)
   if count >= MESSAGES_MIN then return true end
 
   -- Nothing leaves the queue while its sender is held, and the client may cancel any number of watches meanwhile.
-  for _, hold in ipairs(run:select("fault", { held_in = SENDER }, finding.member)) do
+  for _, hold in ipairs(run:holds(finding.member, SENDER)) do
     if hold.time >= finding.sent_at and count >= MESSAGES_MIN // 2 then return true end
   end
   return false
@@ -199,12 +214,13 @@ function causes.requested_progress(run)
     and evidence.running_time(run, finding.member, finding.sent_at, run.time) <= CATCH_UP_MAX
 end
 
--- The stream's sender was held when the client asked for the watch, which has had no event since.
+-- The stream's sender was held, in whichever function, when the client asked for the watch. A notification has
+-- reached that watch before any event.
 function causes.progress_before_creation(run)
   local finding = run.finding
-  if not finding.progress_requested or finding.last_revision ~= 0 then return false end
+  if not (run.has_symptom and finding.progress_requested) or finding.last_revision ~= 0 then return false end
 
-  for _, hold in ipairs(run:select("fault", { held_in = SENDER }, finding.member)) do
+  for _, hold in ipairs(run:holds(finding.member, SENDER)) do
     if hold.time <= finding.sent_at + SAME_BURST and finding.sent_at <= hold.time + hold.span then return true end
   end
   return false
@@ -261,7 +277,10 @@ end
 
 function causes.watch_after_snapshot(run) return not is_before_start(run.finding) and has_restored(run) end
 
-function causes.future_watch_after_snapshot(run) return is_before_start(run.finding) and has_restored(run) end
+function causes.future_watch_after_snapshot(run)
+  local has_event = run.finding.event and run.finding.key and run.finding.revision
+  return has_event and is_before_start(run.finding) and has_restored(run)
+end
 
 -- Nothing shows that the member had applied the write before the client asked for the watch.
 function causes.write_during_watch_creation(run)
