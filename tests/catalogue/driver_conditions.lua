@@ -608,6 +608,25 @@ condition("hashicorp", "#695, with a held goroutine", { held_in = "(*Raft).appen
       { event(5, "m1", "fault", { held_in = f.held_in, span = f.span }), leads(6, f.leader, 3) }, 10)
   end)
 
+condition("hashicorp", "#695, with the library further up the stack", { caller = "raft.(*Raft).run" },
+  { caller = "serf.(*Serf).handleReap" }, function(f)
+    local hold = event(5, "m1", "fault", { stack = "bbolt.(*DB).beginRWTx\n" .. f.caller, span = 2 })
+    return run_of({ checker = "store", member = "m1" }, { hold, leads(6, "m2", 3) }, 10)
+  end)
+
+condition("ovsdb", "silent-rejection",
+  { known = "7b13", first = 20, first_id = "8d45", last = 50, elected = 3, absent = "m1 m3", step = "turn" },
+  { known = "8d45", first = 50, first_id = "a816", last = 25, elected = 30, absent = "m1 m4", step = false },
+  function(f)
+    local rejection = "rejecting term 3 < current term 21 received in vote_request message from server "
+    return run_of({ checker = "progress", member = "m2", absent = f.absent, step = f.step }, {
+      log(1, "m2", "server " .. f.known .. " added to configuration"),
+      log(2, "m1", "starting to add server 8d45 (8d45 at tcp:10.0.0.4:6644)"),
+      log(f.elected, "m3", "term 2: elected leader by 3+ of 4 servers"),
+      log(f.first, "m2", rejection .. f.first_id), log(f.last, "m2", rejection .. "8d45"),
+    }, 60)
+  end)
+
 -- The leader m1 serves no write, and only its follower's log shows why.
 local SIGNS_OF_LAG = { { "#697", "Installed remote snapshot" }, { "own-snapshot", "failed to get log: log not found" } }
 for _, sign in ipairs(SIGNS_OF_LAG) do

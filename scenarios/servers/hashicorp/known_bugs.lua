@@ -52,13 +52,12 @@ local function refuses_for_transfer(run)
   return keeps_logging(run, "put on " .. run.finding.member .. ": leadership transfer in progress")
 end
 
----A goroutine of the member was held while another member began to lead.
+---A goroutine was held in the library, while another member began to lead. A hold elsewhere delays no main loop.
 ---@type fun(run: table): boolean?
 local function slept_through_election(run)
-  local events = run:select("fault", nil, run.finding.member)
-  for _, note in ipairs(run:select("note", nil, run.finding.member)) do table.insert(events, note) end
-  for _, hold in ipairs(events) do
-    for _, role in ipairs(hold.held_in and run:select("role", { role_name = "leader" }) or {}) do
+  for _, hold in ipairs(run:holds(run.finding.member)) do
+    local is_in_library = table.concat(hold.stack, " "):find "%(%*Raft%)%."
+    for _, role in ipairs(is_in_library and run:select("role", { role_name = "leader" }) or {}) do
       local is_during = role.time > hold.time and role.time < hold.time + hold.span
       if is_during and role.machine ~= hold.machine then return true end
     end

@@ -1,6 +1,7 @@
 -- The findings of OVSDB whose causes README.md explains.
 
-local RECENT = 30 -- The server limits the rate of this line.
+local REJECTION = "rejecting term %d+ < current term %d+ received in vote_request message from server (%x+)"
+local RECENT = 30 -- The server limits the rate of that line.
 local CRASH_DELAY = 1 -- Seconds between a request and the crash that it causes, on a slow machine.
 local STATUS_AGE_MAX = 5 -- Seconds; the driver's list of voters prints a member's status.
 
@@ -75,16 +76,54 @@ local function has_lost_unsynced_start(run)
   return false
 end
 
+---@param run table
+---@param id string a server's, as logs abbreviate it
+---@return string? member
+local function member_with_id(run, id)
+  local pattern = "%(" .. id .. " at tcp:10%.0%.0%.(%d+):"
+  local line = run:select("log", pattern)[1]
+  return line and "m" .. line.text:match(pattern)
+end
+
+---A rejection is routine after any partition, because the rejecting member soon sends its own term to every server that
+---it knows.
+---@param run table
+---@param rejection table the line
+---@return table? first an earlier rejection of that candidate, if the member has never heard of it, and no election has
+---succeeded since
+local function first_unanswered(run, rejection)
+  local member, id = rejection.machine, rejection.text:match(REJECTION)
+  if run:select("log", "server " .. id .. " added to configuration", member)[1] then return nil end
+
+  local election = table.remove(run:select("log", "elected leader by")) or { time = 0 }
+  for _, earlier in ipairs(run:select("log", REJECTION, member)) do
+    local is_between = earlier.time > election.time and earlier.time < rejection.time
+    if is_between and earlier.text:match(REJECTION) == id then return earlier end
+  end
+end
+
+---The two members cannot elect either of them. That stops the cluster if a turn or the audit has made them its quorum.
+---@param run table
+---@return table? damage
+local function ignored_candidacy(run)
+  if not run.finding.step then return nil end
+
+  local function is_connected(member) return member and not (run.finding.absent or ""):find(member .. "%f[%D]") end
+
+  for _, rejection in ipairs(run:select("log", REJECTION)) do
+    local member, candidate = rejection.machine, member_with_id(run, rejection.text:match(REJECTION))
+    local is_current = rejection.time > run.time - RECENT and is_connected(member) and is_connected(candidate)
+    local first = is_current and first_unanswered(run, rejection)
+    if first then return { cluster = true, since = first.time } end
+  end
+end
+
 return {
   {
     id = "silent-rejection", title = "A candidate of an older term gets no reply, and so never learns the newer term",
     reproductions = { "silent-rejection.lua" },
     symptoms = { "progress: mN serves no write*" },
-    cause = function(run)
-      local pattern = "rejecting term %d+ < current term %d+ received in vote_request"
-      local rejection = table.remove(run:select("log", pattern))
-      return rejection ~= nil and rejection.time > run.time - RECENT
-    end,
+    scopes = { "cluster" }, cause = ignored_candidacy,
   },
   {
     id = "compaction-while-joining", title = "A member that is told to compact while it joins crashes",
