@@ -228,9 +228,8 @@ bool etcd_login_authorize(struct etcd_session *session, struct grpc_request *req
     }
     struct etcd_token *token = token_of(session);
     /* A simple token has the log index of its login, and a member waits for that index before it refuses the token.
-     * After a restore, a stream would wait for ever. clientv3 avoids that by logging in before every stream. */
-    if (request->is_streaming && token->text[0] != '\0' &&
-        is_from_before_restore(token, session->member->world)) {
+     * A restored cluster has a short log, so each call would time out, and a stream would wait for ever. */
+    if (token->text[0] != '\0' && is_from_before_restore(token, session->member->world)) {
         token->is_current = false;
     }
     if (token->is_current) {
