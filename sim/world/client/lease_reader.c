@@ -28,6 +28,7 @@ struct sim_lease_reader {
     uint64_t failing_since_ns;
     struct lease_read *reads; /* In flight. */
     bool are_leases_emulated;
+    uint64_t alarm_until_ns; /* The end of the last corruption alarm: 0 without one, UINT64_MAX while it lasts. */
 };
 
 void sim_note_emulated_lease(struct sim_world *world)
@@ -55,9 +56,24 @@ uint64_t sim_lease_reader_failing_since_ns(const struct sim_world *world)
     return world->lease_reader->failing_since_ns;
 }
 
+void sim_lease_reader_see_alarm(struct sim_world *world, bool is_corrupt)
+{
+    struct sim_lease_reader *reader = world->lease_reader;
+    if (is_corrupt) {
+        reader->alarm_until_ns = UINT64_MAX;
+    } else if (reader->alarm_until_ns == UINT64_MAX) {
+        reader->alarm_until_ns = world->now_ns;
+    }
+}
+
 static struct check_disturbance find_disturbance(void *context, struct check_disturbance_query query)
 {
-    return sim_last_disturbance(context, query);
+    struct sim_world *world = context;
+    struct check_disturbance fault = sim_last_disturbance(world, query);
+    if (world->lease_reader->alarm_until_ns > fault.until_ns) {
+        return (struct check_disturbance){world->lease_reader->alarm_until_ns, "a corruption alarm"};
+    }
+    return fault;
 }
 
 static void on_timer(void *context)

@@ -17,6 +17,8 @@ bool sim_has_lease_reader(const struct sim_world *world);
 /* A driver has granted a lease without asking its server, so that the server knows at most a TTL for each key. */
 void sim_note_emulated_lease(struct sim_world *world);
 bool sim_are_leases_emulated(const struct sim_world *world);
+/* A member has raised an alarm, or cleared the alarms. etcd revokes no lease during a corruption alarm. */
+void sim_lease_reader_see_alarm(struct sim_world *world, bool is_corrupt);
 /* When the first of the reads that have failed since the last success was sent; UINT64_MAX if there is none. */
 uint64_t sim_lease_reader_failing_since_ns(const struct sim_world *world);
 
