@@ -337,6 +337,16 @@ static bool try_put(struct check_trial *trial, const struct kv_op *op, const str
     return true;
 }
 
+/* Whether the revision's next change deletes this key, which a restored or forced cluster may have had from its start. */
+static bool has_inherited_deletion(struct check_trial *trial, const struct check_key *key)
+{
+    if (!trial->store->is_partial || !trial->is_writer) {
+        return false;
+    }
+    const struct check_change *change = next_change(trial);
+    return change && change->is_delete && change->key == key;
+}
+
 static bool try_delete(struct check_trial *trial, const struct kv_op *op, const struct kv_result *result)
 {
     struct base_map_cursor cursor = base_map_seek(&trial->store->map, op->key);
@@ -350,6 +360,11 @@ static bool try_delete(struct check_trial *trial, const struct kv_op *op, const 
         /* What this very operation deleted is gone one key at a time. */
         const struct check_change *version =
             check_store_version(trial->store, key, trial->revision, trial->is_writer ? sub : INT64_MAX);
+        if (!version && has_inherited_deletion(trial, key)) {
+            trial->is_open = true;
+            trial->sub++;
+            count++;
+        }
         if (!version) {
             continue;
         }
