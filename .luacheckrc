@@ -9,7 +9,7 @@ std = {
     "choose_in_turn", "largest_value", "not_applicable", "not_tested",
     "choose_evenly", "unique_value", "reached", "recovery_step", "fault_kinds", "param_used", "requested_faults",
     "cluster_description", "observe", "begin_step", "compared_systems", "default_members", "lock_check",
-    "members_for_quorums",
+    "members_for_quorums", "has_known_bug",
     "client_check", "random_fault", "regression",
     "E", "random", "choose", "shuffle", "param", "declare_param", "system_name", "deployment", "at", "when", "uniform",
     "normal", "lognormal", "exponential", "pareto", "constant", "empirical", "quantile",

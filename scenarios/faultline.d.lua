@@ -697,6 +697,9 @@ function cluster:await_leader(options) end
 ---`c:end_boot()`: with seeds_per_boot: from here on, each seed makes its own random choices
 function cluster:end_boot() end
 
+---`c:declare{tolerance=, intends=}`: add to those options of the scenario for the rest of the run, so that the seeds of a boot can differ in them
+function cluster:declare(options) end
+
 ---`c:demand{rule=, reached=}`: for a regression test: fail if a member breaks this rule of Raft, and give no verdict unless some run has reached each state of the list: "snapshot", "snapshot transfer"
 function cluster:demand(options) end
 
@@ -1641,8 +1644,12 @@ function not_applicable(reason) end
 ---`not_tested(subject, reason)`: make the report warn that a subject was not tested; if every run says so, so does its row on the console, but the verdict stays
 function not_tested(subject, reason) end
 
----`reached(name, cond)`: count the runs in which a rare state occurs. Call it with a false cond first, so that fuzz can list the state even if no run reaches it
-function reached(name, cond) end
+---`reached(name, cond, case)`: count the runs in which a rare state occurs. Call it with a false cond first, so that fuzz can list the state even if no run reaches it. A default fuzzer then also lists the case as not tried
+function reached(name, cond, case) end
+
+---`has_known_bug(id)`: test whether the server's catalogue lists this bug for its version
+---@return boolean
+function has_known_bug(id) end
 
 ---`choose_evenly(name, list)`: return an item, so that every #list seeds (before c:end_boot(), boots) get each once, in an order that depends on the name
 ---@return any

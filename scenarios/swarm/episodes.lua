@@ -5,6 +5,7 @@
 if not (offers("processes") and offers("revisions")) or offers("native") or deployment() then return end
 
 local audit = require "etcd.audit"
+local configurations = require "etcd.configurations"
 local evenly = require "programs.evenly"
 local faults = require "faults"
 local features = require "etcd.features"
@@ -76,6 +77,7 @@ scenario "swarm: episodes" {
   seeds = 300, seeds_per_boot = param("seeds_per_boot", 4), limit = 30*min,
   cluster = cluster, network = world.network, disk = world.disk,
   run = function(c)
+    configurations.follow(c)
     c:await_healthy()
     local swarm = faults.begin(c, world, {})
     local series = Series.rehearse(swarm, { operation = operation, meanwhile = meanwhile, interruption = interruption })

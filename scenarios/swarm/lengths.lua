@@ -10,19 +10,25 @@ local ACTIVITIES = {
   "workloads", "duration", "triggered", "chains", "sequence", "ending", "handovers", "turns", "rounds",
 }
 
--- Call before any other draw, so that each length covers the values of `choose_evenly` by itself.
----@param pattern string has a letter for each boot, "s" or "L", and repeats
 ---@param own_activities string[] further parameters like ACTIVITIES
----@return boolean is_short this seed is
----@return boolean has_short the campaign has short seeds
-function lengths.draw(pattern, own_activities)
+---@return boolean
+function lengths.is_tuned(own_activities)
   local _, is_tuned = shared.request()
   for _, list in ipairs { ACTIVITIES, own_activities } do
     for _, name in ipairs(list) do
       if declare_param(name, {}) then is_tuned = true end
     end
   end
+  return is_tuned
+end
 
+-- Call before any other draw, so that each length covers the values of `choose_evenly` by itself.
+---@param pattern string has a letter for each boot, "s" or "L", and repeats
+---@param own_activities string[] as above
+---@return boolean is_short this seed is
+---@return boolean has_short the campaign has short seeds
+function lengths.draw(pattern, own_activities)
+  local is_tuned = lengths.is_tuned(own_activities)
   declare_param("length", { values = { "mixed", "short", "long" } })
   local length = param("length", is_tuned and "long" or "mixed")
   if length ~= "mixed" then return length == "short", length == "short" end

@@ -1,6 +1,6 @@
--- Half of the default fuzz campaign for etcd binaries; episodes.lua is the other. It uses the faults of everything.lua
--- in shorter runs with lighter workloads. Each seed enables a random subset of both, so that a frequent bug does not
--- end every run.
+-- Half of the default fuzz campaign for etcd binaries; episodes.lua is the other. It begins with etcd/first_pass.lua.
+-- Its random seeds use the faults of everything.lua in shorter runs with lighter workloads. Each enables a random
+-- subset of both, so that a frequent bug does not end every run.
 
 if not (offers("processes") and offers("revisions")) then return end
 
@@ -11,15 +11,19 @@ local audit = require "etcd.audit"
 local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
 local check_effective = require "effective"
+local configurations = require "etcd.configurations"
 local endings = require "etcd.endings"
 local evenly = require "programs.evenly"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local features = require "etcd.features"
+local first_pass = require "etcd.first_pass"
 local handovers = require "programs.handovers"
 local lengths = require "lengths"
 local names = require "names"
 local parameters = require "etcd.episodes.parameters"
+local passage = require "paths.passage"
+local path_seeds = require "etcd.path_seeds"
 local rare_points = require "programs.rare_points"
 local schedule = require "etcd.schedule"
 local sequences = require "programs.sequences"
@@ -68,37 +72,65 @@ end
 
 if parameters.select_episodes() then return end
 
--- Long seeds get about half of the cost. Their boots are mostly adjacent, so that they go to different shards, and none
--- comes last, so that workers end together.
-local is_short, has_short = lengths.draw("sssss ssLss sssLL LLsss sssss", {
-  "features", "holds", "timed_faults", "administration", "upgrade",
-})
+local ACTIVITIES = { "features", "holds", "timed_faults", "administration", "upgrade" }
 local SHORT_DURATION = 5 -- Seconds of random faults.
 
-local election = evenly("election", { 0.5, 1 })
-local batch = evenly("compaction_batch", { 0, 0, 2, 10 }) -- 0: the server's default.
+-- The first pass needs clusters of its own, and idle minutes that only a simulation makes cheap.
+local are_paths_named = passage.declare() or declare_param("condition", {}) or declare_param("timer", {})
+local has_first_pass = not (are_paths_named or lengths.is_tuned(ACTIVITIES))
+if offers("native") or cluster_description() then has_first_pass = false end
+for _, name in ipairs { "length", "members", "learners", "discovery", "seeds_per_boot" } do
+  if declare_param(name, {}) then has_first_pass = false end
+end
+
+local boot, is_plain, has_short = "P", false, has_first_pass
+if has_first_pass then
+  boot, is_plain = first_pass.draw_boot()
+elseif not are_paths_named then
+  -- Long seeds get about half of the cost. Their boots are mostly adjacent, so that they go to different shards, and
+  -- none comes last, so that workers end together.
+  local is_drawn_short
+  is_drawn_short, has_short = lengths.draw("sssss ssLss sssLL LLsss sssss", ACTIVITIES)
+  boot = is_drawn_short and "s" or "L"
+end
+local is_short, is_planned = boot ~= "L", type(boot) == "table"
+local has_paths = boot == "P" or is_planned and boot.has_paths
+
+local planned = is_planned and first_pass.options(boot, is_plain) or {}
+if boot == "P" then planned = path_seeds.draw_options() end
+if has_paths then planned.election = 1 end
+
+---@type fun(name: string, values: any[]): any
+local function option(name, values)
+  if planned[name] == nil then return evenly(name, values) end
+  return param(name, planned[name])
+end
+
+local election = option("election", { 0.5, 1 })
+local batch = option("compaction_batch", { 0, 0, 2, 10 }) -- 0: the server's default.
 local upgrade = param("upgrade", "") -- The NAME of a --server-binary to move to during the faults.
 local downgrade = param("downgrade", false) -- Then go back.
 if downgrade and upgrade == "" then error("--param downgrade: found no --param upgrade to go back from", 0) end
 local world = {
   cluster = {
-    members = evenly("members", is_short and { 1, 2, 3 } or { 1, 2, 3, 3, 3, 3, 4, 5 }),
+    members = option("members", is_short and { 1, 2, 3 } or { 1, 2, 3, 3, 3, 3, 4, 5 }),
     election = election,
-    pre_vote = evenly("pre_vote", { true, true, false }),
-    snapshot_entries = evenly("snapshot_entries", { 5, 20, 10000 }),
-    thread_delay = evenly("thread_delay", { 0, 1*ms, 10*ms }),
-    tcp_split = evenly("tcp_split", { 0, 0.02, 0.3 }),
-    socket_buffer = evenly("socket_buffer", has_data and { 1*MiB } or { 4*KiB, 64*KiB, 1*MiB }),
-    ordered_names = evenly("ordered_names", { false, true }),
+    pre_vote = option("pre_vote", { true, true, false }),
+    snapshot_entries = option("snapshot_entries", { 5, 20, 10000 }),
+    thread_delay = option("thread_delay", { 0, 1*ms, 10*ms }),
+    tcp_split = option("tcp_split", { 0, 0.02, 0.3 }),
+    socket_buffer = option("socket_buffer", has_data and { 1*MiB } or { 4*KiB, 64*KiB, 1*MiB }),
+    ordered_names = option("ordered_names", { false, true }),
     compaction_batch = batch > 0 and batch or nil,
   },
-  network = { latency = { 0.1*ms, evenly("latency", { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
-  disk = { sync = { 0.5*ms, evenly("sync_time", { 3*ms, 3*ms, 50*ms }) } },
+  network = { latency = { 0.1*ms, option("latency", { 1*ms, 10*ms }) }, loss = 0, reorder = 0 },
+  disk = { sync = { 0.5*ms, option("sync_time", { 3*ms, 3*ms, 50*ms }) } },
   points = POINTS, send_read = api.send_read, may_slow_clocks = true, vote_rounds = 1,
   answers = { each = 2*s, within = 60*s },
 }
 world.network.latency[1] = math.min(world.network.latency[1], world.network.latency[2] / 4)
-local needs = features.enable(world, is_short)
+local needs = features.enable(world, is_short, planned.features)
+if has_paths then path_seeds.configure(world.cluster) end
 
 local FAULTS = shared.with {
   "sick_host", "move_leader", "compact", "defrag", "snapshot", "disk_full", "disk_error", "dns", "update_member",
@@ -108,12 +140,15 @@ local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
   "monitoring", "rewrites", "lookups", "proxy",
 }
-local ENDINGS = { "restore", "force_new_cluster" }
-local ENDING_WEIGHTS = { restart = 6, sole_voter = 2, idle_restart = 2, comeback = 2, hasty_growth = 2, none = 8 }
-for name, weight in pairs(ENDING_WEIGHTS) do
-  for _ = 1, weight do table.insert(ENDINGS, name) end
+-- Each of these endings aims at one bug. If the catalogue knows that the server has it, the plain first pass is enough.
+local BUG_OF_ENDING = {
+  idle_restart = "forgotten-removal", comeback = "raft#558", hasty_growth = "two-additions",
+  sole_voter = "removed-leader",
+}
+local ENDINGS = { "restart" }
+for name, bug in pairs(BUG_OF_ENDING) do
+  if not has_known_bug(bug) then table.insert(ENDINGS, name) end
 end
-local HAS_OWN_FAULTS = { idle_restart = true, comeback = true, hasty_growth = true }
 local requested, are_pinned = shared.request()
 local are_sequences_named = sequences.declare()
 -- A user who tunes the random faults or their workloads wants them in every seed.
@@ -122,7 +157,7 @@ for _, name in ipairs { "workloads", "duration", "triggered", "chains", "holds",
   if declare_param(name, {}) then is_tuned = true end
 end
 declare_param("workloads", { values = names.keys(workloads), list = true })
-declare_param("ending", { values = names.keys(endings) })
+declare_param("ending", { values = names.keys(endings.all, "none") })
 declare_param("administration", { values = { "none", "before", "after" } })
 local are_handovers_named = declare_param("handovers", {}) == "true"
 local are_turns_named = declare_param("turns", {}) == "true"
@@ -130,9 +165,9 @@ declare_param("rounds", {})
 audits.declare()
 
 -- Few boots have these, because each costs another process.
-local extra = are_pinned and "none" or choose_evenly("start", {
-  "discovery", "learners", "none", "none", "none", "none", "none", "none", "none", "none", "none", "none",
-})
+local has_extra = choose_evenly("start", { true, false, false, false, false, false })
+local extra = planned.extra
+if has_extra and not (are_pinned or is_planned or has_paths) then extra = choose { "discovery", "learners" } end
 local uses_discovery = param("discovery", extra == "discovery" and offers("discovery"))
 world.cluster.learners = param("learners", extra == "learners" and offers("learners") and 1 or 0)
 world.cluster.start = uses_discovery and "none" or nil
@@ -143,7 +178,7 @@ world.cluster.start = uses_discovery and "none" or nil
 local function start(c)
   if uses_discovery then c:bootstrap { discovery = "swarm" } end
   local kills = uses_discovery and 0 or c:spare(world.cluster.members)
-  bootstrap.run(c, are_pinned or world.cluster.learners > 0, kills, 60*s)
+  bootstrap.run(c, are_pinned or world.cluster.learners > 0, kills, 60*s, planned.bootstrap_faults)
   if uses_discovery then c:discovery():crash() end
 end
 
@@ -224,46 +259,105 @@ local function run_random_faults(swarm)
   return not setup.has(chosen, "sessions")
 end
 
+---@param swarm swarm.state
+---@param ending string
+local function run_ending(swarm, ending)
+  swarm.has_recovered = ending ~= "restart"
+  if swarm.operators == 0 or ending == "restart" then
+    endings.run(swarm, ending)
+    if ending ~= "none" then state_audit.run(swarm) end
+  elseif ending ~= "none" then
+    record("skipped_endings", 1)
+  end
+  swarm.has_recovered = true
+  if ending == "none" or ending == "restart" then audit.history(swarm) end
+end
+
+---@param seed swarm.planned_seed
+---@return string
+local function planned_ending(seed)
+  local bug = BUG_OF_ENDING[seed.ending or "none"]
+  if bug and has_known_bug(bug) and not is_plain then return "none" end
+  return seed.ending or "none"
+end
+
+---@param swarm swarm.state
+---@param seed swarm.planned_seed
+local function run_planned(swarm, seed)
+  for name in (seed.features or ""):gmatch "[^,]+" do features.work(swarm.c, name) end
+  schedule.run(swarm, sequences.choose { seed.sequence }, not is_plain)
+  audits.run(swarm.c, audits.draw(true))
+  run_ending(swarm, param("ending", planned_ending(seed)))
+end
+
+---@param swarm swarm.state
+local function run_random(swarm)
+  local c = swarm.c
+  local ending = not requested and choose_evenly("has an ending", { true, false, false }) and choose(ENDINGS) or "none"
+  if is_tuned and BUG_OF_ENDING[ending] then ending = "none" end -- It has faults of its own.
+  -- A prepared feature is about to reach its moment, and makes restarts expensive.
+  local wants_sequences = not (is_tuned or are_turns_named) and #needs.preparations == 0
+  local drawn = wants_sequences and schedule.draw(swarm, needs.sequences, is_short, has_first_pass)
+  local scripted = sequences.choose(drawn or {})
+  if is_short and #scripted > 0 then ending = "none" end
+  ending = param("ending", ending)
+  schedule.run(swarm, scripted, wants_sequences and not is_short)
+
+  local may_revoke = false
+  local is_free = not (is_tuned or are_sequences_named) and #scripted == 0 and #needs.workloads == 0
+  local activity = is_free and choose_evenly("handovers", { "handovers", "turns", "random faults" })
+  if turns.draw(c, activity == "turns" and not are_handovers_named) then
+    turns.run(swarm, is_short and 1 or 3)
+  elseif handovers.draw(c, activity == "handovers") then
+    handovers.run(swarm, is_short and 1 or 2)
+  elseif is_tuned or #scripted == 0 then
+    may_revoke = run_random_faults(swarm) and not is_tuned
+  end
+
+  audits.run(c, audits.draw(is_short or are_pinned or upgrade ~= "" or swarm.operators > 0))
+  run_ending(swarm, ending)
+  if evenly("revoke_leases", { false, may_revoke, may_revoke }) then audit.revoke_leases(swarm) end
+end
+
+---@type fun(count: integer, has_served: boolean)
+local function count_size(count, has_served)
+  reached(("a cluster of size %d served"):format(count), has_served, ("size %d"):format(count))
+end
+
+-- Lets a short campaign say which parts of the first pass it has left out.
+local function announce()
+  passage.announce()
+  schedule.announce()
+  features.announce()
+  endings.announce()
+  for count = 1, 5 do count_size(count, false) end
+end
+
 scenario "swarm: server processes" {
-  tags = { "swarm" }, seeds = has_short and 300 or 100, seeds_per_boot = param("seeds_per_boot", 4), limit = 10*min,
+  tags = { "swarm", has_first_pass and first_pass.TAG or nil },
+  seeds = has_short and 300 or 100, seeds_per_boot = param("seeds_per_boot", 4), limit = (has_paths and 30 or 10) * min,
   cluster = world.cluster, network = world.network, disk = world.disk,
   run = function(c)
     audits.announce(c)
+    if has_first_pass then announce() end
+    configurations.follow(c)
     start(c)
+    if has_first_pass then count_size(#setup.voters(c), true) end
     if are_sequences_named or not is_tuned then sleep(5*s) end -- Until then, etcd refuses to change its membership.
+
+    if has_paths then
+      local on = path_seeds.boot(faults.begin(c, world, {}), is_plain)
+      c:end_boot()
+      local first = is_planned and first_pass.draw_seed(boot).path or "any"
+      return path_seeds.run(on, is_plain and first or first .. ",any", not (is_plain or are_paths_named))
+    end
+
     for _, prepare in ipairs(needs.preparations) do prepare(c) end
     c:end_boot()
     local swarm = faults.begin(c, world, {})
     world.has_stable_leader = world.cluster.pre_vote and not api.has_flag(c, "pre-vote=false")
       and not api.is_overridden(c, "election-timeout")
-    local ending = requested and "none" or choose_evenly("ending", ENDINGS)
-    if is_tuned and HAS_OWN_FAULTS[ending] then ending = "none" end
-    -- A prepared feature is about to reach its moment, and makes restarts expensive.
-    local wants_sequences = not (is_tuned or are_turns_named) and #needs.preparations == 0
-    local scripted = schedule.draw(swarm, needs.sequences, wants_sequences, is_short)
-    if is_short and #scripted > 0 then ending = "none" end
-    ending = param("ending", ending)
-    schedule.run(swarm, scripted)
-    local may_revoke = false
-    local is_free = not (is_tuned or are_sequences_named) and #scripted == 0 and #needs.workloads == 0
-    local activity = is_free and choose_evenly("handovers", { "handovers", "turns", "random faults" })
-    if turns.draw(c, activity == "turns" and not are_handovers_named) then
-      turns.run(swarm, is_short and 1 or 3)
-    elseif handovers.draw(c, activity == "handovers") then
-      handovers.run(swarm, is_short and 1 or 2)
-    elseif is_tuned or #scripted == 0 then
-      may_revoke = run_random_faults(swarm) and not is_tuned
-    end
-    audits.run(c, audits.draw(is_short or are_pinned or upgrade ~= "" or swarm.operators > 0))
-    swarm.has_recovered = ending ~= "restart"
-    if swarm.operators == 0 or ending == "restart" then
-      endings[ending](swarm)
-      if ending ~= "none" then state_audit.run(swarm) end
-    elseif ending ~= "none" then
-      record("skipped_endings", 1)
-    end
-    swarm.has_recovered = true
-    if ending == "none" or ending == "restart" then audit.history(swarm) end
-    if evenly("revoke_leases", { false, may_revoke, may_revoke }) then audit.revoke_leases(swarm) end
+    if is_planned then return run_planned(swarm, first_pass.draw_seed(boot)) end
+    run_random(swarm)
   end,
 }

@@ -39,6 +39,7 @@
 ---@field is_stuck? boolean the cluster has not recovered, so the script ends
 ---@field is_over? boolean workloads must stop
 ---@field quorums? swarm.quorums
+---@field kinds? swarm.path_state what a driver's recoveries must keep
 ---@field project? faultline.project if the members are services
 ---@field has_recovered? boolean the etcd fuzzer needs no further write
 ---@field adds_only_learners? boolean

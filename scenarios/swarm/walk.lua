@@ -10,6 +10,7 @@ local audits = require "audits"
 local changes = require "faults.changes"
 local episodes = require "faults.episodes"
 local keys_of = require("names").keys
+local passage = require "paths.passage"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
@@ -17,11 +18,12 @@ local HEARTBEAT, ELECTION = 400*ms, 2*s -- Heartbeats dominate the cost of an ex
 local FAULTS_MAX, ADDITIONS_MAX = 3, 2
 
 audits.declare()
+local are_paths_named = passage.declare()
 
 -- Each occurs as often as its weight. The other turns of a round have none.
 local EPISODES = {
   "comeback", "comeback", "partial_partition", "partial_partition", "idle_restart", "interrupted_vote", "leader_churn",
-  "late_founder", "forced_restart", "recovery", "missed_changes", "missed_changes",
+  "late_founder", "forced_restart", "recovery", "missed_changes", "missed_changes", "paths",
 }
 local TURNS = 30
 for i = #EPISODES + 1, TURNS do EPISODES[i] = "none" end
@@ -39,6 +41,7 @@ local function draw_episode()
   end
 
   local drawn = choose_evenly("episode", EPISODES)
+  if are_paths_named then drawn = "paths" end
   if not suits(drawn) or declare_param("may_shrink", {}) == "true" then drawn = "none" end
   if given and not suits(given) then
     error(("--param episode: %s does not suit this core, or a cluster of this size"):format(given), 0)
@@ -267,7 +270,7 @@ local function option(name, drawn) return param(name, preferred[name] or drawn) 
 
 local cluster = {
   members = size, heartbeat = HEARTBEAT, election = ELECTION, strict_reconfig = false, max_learners = ADDITIONS_MAX,
-  start = episode and episode.start and "none" or nil,
+  start = episode and episode.start and "none" or nil, quota = episode and episode.quota,
   pre_vote = option("pre_vote", random(2) == 1),
   check_quorum = option("check_quorum", random(4) > 1),
   async_storage = option("async_storage", random(3) == 1),
@@ -285,7 +288,7 @@ local function run_episode(c)
 
   local are_changes_known = true
   if episode.run and c:leader() then
-    local world = { has_stable_leader = cluster.pre_vote and cluster.check_quorum }
+    local world = { cluster = cluster, has_stable_leader = cluster.pre_vote and cluster.check_quorum }
     are_changes_known = episode.run(stage.new({ c = c, world = world, clients_of = {} }, c:leader()))
     c:heal()
   elseif episode.run then

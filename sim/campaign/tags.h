@@ -11,6 +11,9 @@
 /* The scenario writes until it sees a compaction or the like, so `shrink` keeps it rather than a recording of its writes. */
 #define CAMPAIGN_ADAPTIVE_TAG "adapts-to-server"
 
+/* "40/100" follows this prefix if the first 40 of every 100 seeds cover what the others sample. */
+#define CAMPAIGN_FIRST_PASS_TAG "first-pass:"
+
 /* The scenario's status stands for the whole server, so a flaw in the driver's first boot counts too. */
 #define CAMPAIGN_WHOLE_SERVER_TAG "whole-server"
 

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/turns.h"
 
+#include "sim/base/affixes.h"
 #include "sim/campaign/blocks.h"
+#include "sim/campaign/tags.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -33,20 +35,48 @@ static enum rank rank_of(const struct campaign_plan *plan, const struct campaign
     return campaign_scenario_has_tag(unit->scenario, "short") ? RANK_SHORT : RANK_OTHER;
 }
 
-/* How many tasks a unit has in the first round, and in each later one. */
+/* How many tasks a unit has in the first round, in the second, and in each later one. */
 struct pace {
-    uint64_t first, later;
+    uint64_t first, second, later;
 };
+
+/* How many of the unit's first tasks in this shard belong to a first pass. */
+static uint64_t first_pass_task_count(const struct campaign_plan *plan, const struct campaign_unit *unit)
+{
+    for (const char *const *tag = unit->scenario->tags; tag && *tag; tag++) {
+        const char *text = sim_after_prefix(*tag, CAMPAIGN_FIRST_PASS_TAG);
+        if (!text) {
+            continue;
+        }
+
+        char *end = NULL;
+        uint64_t length = strtoull(text, &end, 10);
+        uint64_t period = 0;
+        if (*end == '/') {
+            period = strtoull(end + 1, NULL, 10);
+        }
+        if (period == 0 || length > period || unit->seed_first > UINT64_MAX - period) {
+            return 0;
+        }
+
+        uint64_t offset = campaign_block_offset(period, unit->seed_first);
+        if (offset < length) {
+            return campaign_shard_count_before(plan, unit, unit->seed_first + length - offset);
+        }
+    }
+    return 0;
+}
 
 static struct pace pace_of(const struct campaign_plan *plan, const struct campaign_unit *unit)
 {
     /* All trials at once could leave no time for the seeds, above all if each trial boots a server's cluster. */
     if (unit->scenario->exhaust) {
-        struct pace pace = {UINT32_MAX, TRIALS_PER_TURN};
+        struct pace pace = {UINT32_MAX, TRIALS_PER_TURN, TRIALS_PER_TURN};
         const struct script_scenario *fuzzer = plan->units[0].scenario;
         if (has_fuzzer(plan)) {
             uint64_t count = fuzzer->seeds_per_boot / SEEDS_PER_FIRST_START;
-            pace = (struct pace){TRIALS_PER_TURN, count > 0 ? count : 1};
+            pace.first = TRIALS_PER_TURN;
+            pace.second = pace.later = count > 0 ? count : 1;
         }
         if (plan->has_deadline) {
             pace.first = 1;
@@ -56,7 +86,14 @@ static struct pace pace_of(const struct campaign_plan *plan, const struct campai
 
     uint64_t boot = unit->scenario->seeds_per_boot > 1 ? unit->scenario->seeds_per_boot : 1;
     uint64_t rest_of_boot = boot - campaign_block_offset(boot, campaign_shard_seed(plan, unit, 0));
-    return (struct pace){rest_of_boot, rank_of(plan, unit) == RANK_SHORT ? SHORT_TURNS * boot : boot};
+    uint64_t turn = rank_of(plan, unit) == RANK_SHORT ? SHORT_TURNS * boot : boot;
+    struct pace pace = {rest_of_boot, turn, turn};
+
+    uint64_t pass = first_pass_task_count(plan, unit);
+    if (pass > pace.first + pace.second) {
+        pace.second = pass - pace.first;
+    }
+    return pace;
 }
 
 static uint64_t unit_tasks_before(const struct campaign_plan *plan, size_t unit, uint64_t round)
@@ -68,10 +105,15 @@ static uint64_t unit_tasks_before(const struct campaign_plan *plan, size_t unit,
 
     struct pace pace = pace_of(plan, &plan->units[unit]);
     uint64_t count = campaign_unit_task_count(plan, &plan->units[unit]);
-    if (count <= pace.first || round - 1 > (count - pace.first) / pace.later) {
+    if (round == 1) {
+        return count < pace.first ? count : pace.first;
+    }
+
+    uint64_t early = pace.first + pace.second;
+    if (count <= early || round - 2 > (count - early) / pace.later) {
         return count;
     }
-    return pace.first + (round - 1) * pace.later;
+    return early + (round - 2) * pace.later;
 }
 
 static uint64_t tasks_before(const struct campaign_plan *plan, uint64_t round)
@@ -118,8 +160,12 @@ uint64_t campaign_turns_task(const struct campaign_plan *plan, struct campaign_p
 {
     enum rank own_rank = rank_of(plan, &plan->units[place.unit]);
     struct pace pace = pace_of(plan, &plan->units[place.unit]);
-    uint64_t round = place.nth < pace.first ? 0 : 1 + (place.nth - pace.first) / pace.later;
-    round += first_round_of(&plan->units[place.unit]);
+    uint64_t round = first_round_of(&plan->units[place.unit]);
+    if (place.nth >= pace.first + pace.second) {
+        round += 2 + (place.nth - pace.first - pace.second) / pace.later;
+    } else if (place.nth >= pace.first) {
+        round++;
+    }
 
     uint64_t task = place.nth;
     for (size_t unit = 0; unit < plan->unit_count; unit++) {

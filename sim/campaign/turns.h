@@ -2,7 +2,8 @@
  *
  * A round has the sampled trials of --exhaust, then the scenarios with the tag "short", then the others. Beside a fuzzer,
  * the trials come last. A turn is one boot's seeds.
- * From the second round on, a short scenario has several turns at once, to get its share of the time. */
+ * From the second round on, a short scenario has several turns at once, to get its share of the time.
+ * A scenario with a first pass finishes that in the second round. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TURNS_H
 #define SIM_CAMPAIGN_TURNS_H

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/untried.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/console.h"
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/memory.h"
@@ -205,6 +206,14 @@ static void add_announced(struct untried_list *list, const struct campaign_tally
     char name[sizeof list->items->name];
     char remedy[sizeof list->items->remedy];
     const struct check_evidence *one = NULL;
+    while (campaign_evidence_next(tally, CHECK_EVIDENCE_TRIED, &one)) {
+        const char *announced = sim_after_prefix(one->subject, INVENTORY_CASE_PREFIX);
+        if (announced && sum_of(list, CHECK_EVIDENCE_TRIED, one->subject, NULL) == 0) {
+            add_for_seeds(list, CAMPAIGN_OF_INVENTORY, announced);
+        }
+    }
+
+    one = NULL;
     while (campaign_evidence_next(tally, CHECK_EVIDENCE_RECOVERY, &one)) {
         bool has_no_step = sum_of(list, CHECK_EVIDENCE_RECOVERY, one->subject, NULL) > 0;
         if (!has_no_step && !has_recovery_steps(list, one->subject)) {

@@ -90,6 +90,7 @@ static const struct {
     {"", "choose_evenly", "any"},
     {"", "choose_in_turn", "any"},
     {"", "at", "trigger"},
+    {"", "has_known_bug", "boolean"},
     {"", "begin_step", "boolean"},
     {"", "compared_systems", "string[]?"},
     {"", "declare_param", "string?"},

@@ -3,17 +3,20 @@
 #include "sim/script/file.h"
 #include "sim/check/plan.h"
 
+#include "sim/script/bindings/cluster.h"
 #include "sim/script/cluster/description.h"
 #include "sim/script/cluster/quorums.h"
 #include "sim/script/cluster/sites.h"
 #include "sim/script/cluster/timeouts.h"
 #include "sim/script/data.h"
+#include "sim/script/intents.h"
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/strict/ignored_options.h"
 #include "sim/script/tape/taping.h"
 #include "sim/target/hooks.h"
 #include "sim/world/date.h"
+#include "sim/world/ending/evidence/intent.h"
 
 #include <assert.h>
 
@@ -393,6 +396,25 @@ void script_options_describe(lua_State *lua, struct sim_options *out)
     struct script_path path = script_description_path(lua);
     read_defaults(lua, out);
     check_whole(lua, &path, out);
+}
+
+int script_cluster_declare(lua_State *lua)
+{
+    static const struct script_path path = {.call = "c:declare"};
+    static const struct script_key keys[] = {{.name = "tolerance", .type = SCRIPT_ANY},
+                                             {.name = "intends", .type = SCRIPT_TABLE}};
+    struct script_run *run = script_cluster_self(lua, "declare");
+    if (!lua_istable(lua, 2)) {
+        script_argument_error(lua, 2, "c:declare{tolerance=, intends=}", "a table");
+    }
+    struct sim_options declared = {0};
+    script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &declared);
+
+    uint32_t intents = script_read_intents(lua, &path);
+    struct script_path inner = push_key(lua, 2, &path, "tolerance");
+    read_tolerance(lua, -1, &inner, &declared);
+    sim_intent_widen(run->world, intents, declared.tolerance_exceeded, declared.tolerance_lossy);
+    return 0;
 }
 
 void script_options_read(lua_State *lua, int index, int point, const struct script_path *path,

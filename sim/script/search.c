@@ -10,8 +10,10 @@
 #include "sim/check/evidence.h"
 #include "sim/check/states.h"
 #include "sim/check/utf8.h"
+#include "sim/script/catalogue/catalogue.h"
 #include "sim/script/condition.h"
 #include "sim/script/inventory/tried.h"
+#include "sim/script/needs.h"
 #include "sim/script/run/run.h"
 #include "sim/script/value.h"
 
@@ -118,8 +120,27 @@ int script_call_reached(lua_State *lua)
                      CHECK_STATE_NAME_MAX);
     }
     script_check_condition(lua, 2, call);
-    check_state(sim_world_check(run->world), name, lua_isnone(lua, 2) || lua_toboolean(lua, 2));
+    bool is_reached = lua_isnone(lua, 2) || lua_toboolean(lua, 2);
+    check_state(sim_world_check(run->world), name, is_reached);
+
+    if (lua_type(lua, 3) == LUA_TSTRING) {
+        char key[CHECK_STATE_NAME_MAX + sizeof INVENTORY_CASE_PREFIX];
+        (void)snprintf(key, sizeof key, INVENTORY_CASE_PREFIX "%s", lua_tostring(lua, 3));
+        inventory_count(run->world, key, is_reached);
+    }
     return 0;
+}
+
+int script_call_has_known_bug(lua_State *lua)
+{
+    const char *id = script_check_text(lua, 1, "has_known_bug(id)");
+    const struct script_bugs *bugs = script_catalogue_bugs(script_target(lua));
+    bool is_listed = false;
+    for (size_t slot = 0; bugs && slot < bugs->count; slot++) {
+        is_listed |= strcmp(bugs->items[slot].id, id) == 0;
+    }
+    lua_pushboolean(lua, is_listed);
+    return 1;
 }
 
 int script_call_not_tested(lua_State *lua)

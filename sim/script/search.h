@@ -11,6 +11,7 @@ void script_search_set_seed(lua_State *lua, uint64_t seed, uint64_t seeds_per_bo
 int script_call_choose_evenly(lua_State *lua);
 int script_call_choose_in_turn(lua_State *lua);
 int script_call_reached(lua_State *lua);
+int script_call_has_known_bug(lua_State *lua);
 int script_call_not_tested(lua_State *lua);
 int script_call_recovery_step(lua_State *lua);
 

@@ -25,7 +25,7 @@ test_case 'follow-up requests and a reused address, with lasting holds'
 sequence 0 '1 run: a member with an old view reached' follow_ups,reused_address --param lasting_holds=true --known shipped
 has "1 run: a reply's lease or revision went to another member"
 
-test_case 'a sequence that stands for episodes'
+test_case 'a sequence that stands for a path'
 sequence 0 'runs\?: a member died while it installed a snapshot' interrupted_snapshot --known shipped \
     --param ending=none --param lasting_holds=false --param ordered_names=true --seeds 2
 
@@ -49,7 +49,7 @@ fuzzer=
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     sed -n 's/^all\.\([a-z_]*\) = {$/\1/p' "$root"/scenarios/swarm/etcd/sequences/*.lua \
         "$root/scenarios/swarm/programs/sequences.lua" >names
-    sed -n 's/^  \([a-z_]*\) = sequence(.*/\1/p' "$root/scenarios/swarm/etcd/episodes/aliases.lua" >>names
+    sed -n 's/^\(  \|all\.\)\([a-z_]*\) = sequence(.*/\2/p' "$root"/scenarios/swarm/etcd/*/aliases.lua >>names
     while read -r name; do
         test_case "$name"
         batch=

@@ -17,9 +17,14 @@ local sequences, table_of = require("programs.sequences").all, {}
 for name in pairs(sequences) do table_of[name] = "any server" end
 for name in pairs(require "etcd.sequences.raft") do table_of[name] = "raft" end
 for name in pairs(require "etcd.sequences.recovery") do table_of[name] = "recovery" end
-for name in pairs(require("etcd.episodes.aliases").sequences) do table_of[name] = "episodes" end
+for name in pairs(require("etcd.episodes.aliases").sequences) do table_of[name] = "recovery" end
+for name in pairs(require "etcd.sequences.bootstrap") do table_of[name] = "recovery" end
 require "etcd.schedule"
-for name, sequence in pairs(sequences) do row(table_of[name] or "requests", name, sequence.voters) end
+for name, sequence in pairs(sequences) do
+  if not sequence.is_alias then row(table_of[name] or "requests", name, sequence.voters) end
+end
+
+for name in pairs(require("paths.paths").all) do row("paths", name) end
 
 for name, operation in pairs(require("etcd.episodes.operations").all) do
   row("operations", name, operation.needs or "")

@@ -26,9 +26,9 @@ cat >>swarm/servers.lua <<'LUA'
 LUA
 sed -i 's/^    if feature then$/& needs.names = (needs.names or "") .. "," .. name/' swarm/etcd/features.lua
 compiler=$2
-set -- run swarm/servers.lua -v --jobs 1
+set -- run swarm/servers.lua -v --jobs 1 --param length=mixed # It turns the first pass off.
 
-test_case "the long seeds of a default campaign have every feature, size and step of the audit"
+test_case "without a first pass, the long seeds have every feature, size and step of the audit"
 gives 0 ' 60 runs: long$' "$@"
 has ' 240 runs: short$'
 is features "$(grep -c 'options = function' swarm/etcd/features.lua)" "$(grep -c ': long feature' out)"
@@ -38,6 +38,7 @@ lacks ': short \(members [45]\|feature wal_cut\)'
 
 test_case "a campaign begins with short seeds, unless the user has chosen what they do"
 gives 0 ' 28 runs: short$' "$@" --seeds 28
+set -- run swarm/servers.lua -v --jobs 1
 gives 0 ' 4 runs: long$' "$@" --seeds 4 --param length=long
 gives 0 ' 4 runs: long$' "$@" --seeds 4 --param features=auth
 gives 0 ' 4 runs: short$' "$@" --seeds 29..32 --param features=auth --param length=short

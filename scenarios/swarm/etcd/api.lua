@@ -11,6 +11,10 @@ local TRANSIENT = {
   ["raft proposal dropped"] = true, ["corrupt cluster"] = true, ["invalid auth token"] = true,
 }
 
+---@param err faultline.error
+---@return boolean
+function api.is_transient(err) return err.unknown or TRANSIENT[err.code] or false end
+
 ---@param what string
 ---@param result any of a request that is not allowed
 function api.refuses(what, result) expect(result == false, "etcd refuses " .. what) end
@@ -21,7 +25,7 @@ function api.refuses(what, result) expect(result == false, "etcd refuses " .. wh
 ---@return any result
 function api.accepts(what, result, err)
   if result == false then
-    expect(err.unknown or TRANSIENT[err.code], ("etcd accepts %s (%s)"):format(what, err.code))
+    expect(api.is_transient(err), ("etcd accepts %s (%s)"):format(what, err.code))
   end
   return result
 end
@@ -94,12 +98,17 @@ end
 ---@param token? string
 ---@param exchange? { text: string? } receives the request and its reply
 ---@return table|false reply
+---@return faultline.error? # its outcome is unknown unless etcd has blamed the request
 function api.post_as(c, m, path, body, token, exchange)
   local text = next(body) and json.encode(body) or "{}"
   local options = { body = text, headers = { Authorization = token }, timeout = 3*s }
   local reply, err = c:http("POST", c:endpoints { m } .. "/v3/" .. path, options)
   if exchange then exchange.text = api.exchange_text(("POST /v3/%s %s"):format(path, text), reply, err) end
-  return reply and reply.status == 200 and reply.json or false
+  if not reply then return false, { code = err.code, unknown = true } end
+  if reply.status == 200 and reply.json then return reply.json end
+
+  local message = type(reply.json) == "table" and reply.json.message or ("status %d"):format(reply.status)
+  return false, { code = (tostring(message):gsub("^etcdserver: ", "")), unknown = reply.status >= 500 }
 end
 
 ---@param c faultline.cluster
@@ -107,9 +116,10 @@ end
 ---@param user string
 ---@param password string
 ---@return string|false token
+---@return faultline.error?
 function api.log_in(c, m, user, password)
-  local reply = api.post_as(c, m, "auth/authenticate", { name = user, password = password })
-  return reply and reply.token
+  local reply, err = api.post_as(c, m, "auth/authenticate", { name = user, password = password })
+  return reply and reply.token, err
 end
 
 -- As root.
@@ -118,9 +128,14 @@ end
 ---@param path string
 ---@param body table
 ---@return table|false reply
+---@return faultline.error?
 function api.post(swarm, m, path, body)
-  local token = swarm.world.cluster.auth and api.log_in(swarm.c, m, "root", "root") or nil
-  return api.post_as(swarm.c, m, path, body, token)
+  if not swarm.world.cluster.auth then return api.post_as(swarm.c, m, path, body) end
+
+  local token, login_error = api.log_in(swarm.c, m, "root", "root")
+  local reply, err = api.post_as(swarm.c, m, path, body, token or nil)
+  if reply then return reply end
+  return false, login_error or err
 end
 
 ---@param m faultline.member

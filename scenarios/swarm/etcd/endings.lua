@@ -2,21 +2,35 @@
 -- Clients keep working meanwhile.
 
 local administration = require "etcd.administration"
-local api = require "etcd.api"
+local aliases = require "etcd.sequences.aliases"
 local changes = require "faults.changes"
 local faults = require "faults"
 local new_value = require "programs.new_value"
 local padded_value = require "programs.padded_value"
 local stage = require "programs.stage"
-local state_audit = require "etcd.state_audit"
 local traffic = require "etcd.traffic"
 
----@type table<string, fun(swarm: swarm.state, clients: swarm.traffic)>
-local endings = {}
+-- The paths stand for the two aliases.
+local STATES = {
+  restart = "all members restarted at the end", sole_voter = "a cluster shrank to one voter, which wrote",
+  idle_restart = "a bare quorum restarted after a removal", comeback = "a member logged a replacement in one write",
+  hasty_growth = "two voters were added while the leader applied nothing",
+}
+
+---@type fun(name: string, is_reached: any)
+local function count(name, is_reached)
+  if STATES[name] then reached(STATES[name], is_reached or false, "ending " .. name) end
+end
+
+-- Each returns the server's evidence that it has reached its state.
+---@type table<string, fun(swarm: swarm.state, clients: swarm.traffic): any>
+local endings = { restore = aliases.endings.restore, force_new_cluster = aliases.endings.force_new_cluster }
 
 -- Each member must recover what it had from its disk alone.
 function endings.restart(swarm)
   sleep(500*ms)
+  local old = swarm.c:leader()
+  local term = old and old.term
   for _, m in ipairs(swarm.c:members()) do
     if m.alive then
       m:crash()
@@ -24,90 +38,7 @@ function endings.restart(swarm)
     end
   end
   faults.await_answer(swarm, faults.prober(swarm))
-end
-
----@param c faultline.cluster
----@return faultline.member[]
-local function running(c)
-  local list = {}
-  for _, m in ipairs(c:members()) do
-    if m.alive then list[#list + 1] = m end
-  end
-  return list
-end
-
-local SHORT_TTL = 3*s -- A recovery lasts until such a lease has expired.
-
--- The checkers accept any prefix of the old history, so they cannot tell whether a new cluster lacks the last write.
--- Nor do they know which accounts it must have.
----@param swarm swarm.state
----@param m faultline.member
----@return fun() verify
-local function write_last(swarm, m)
-  local c = swarm.c
-  local accounts = api.has_gateway(swarm) and state_audit.accounts(swarm, m)
-  local cli = c:client { endpoints = m, timeout = 3*s }
-  local lease, short_lease = cli:grant(1*hour), cli:grant(SHORT_TTL)
-  local revision = lease and cli:put("last", new_value(), { lease = lease })
-  return function()
-    state_audit.forget_clients()
-    if not revision then return end
-    local new, value, record = c:client { endpoints = c:await_leader(), timeout = 3*s }, nil, nil
-    eventually(function()
-      value, record = new:get("last")
-      return value ~= false
-    end, { every = 100*ms })
-    expect(value and record.mod_revision == revision, "a recovered cluster has the last write")
-    expect(new:lease(lease.id):ttl() ~= nil, "a recovered cluster has the last lease")
-    local recovered = accounts and state_audit.accounts(swarm, c:await_leader())
-    if recovered then expect(recovered == accounts, "a recovered cluster has the same users and roles") end
-    for _, past in ipairs { revision, revision - 1, random(revision) } do new:range("\0", "\0", { rev = past }) end
-    if short_lease then
-      local inherited = new:lease(short_lease.id)
-      eventually(function() return inherited:ttl() == nil end, { within = 60*s, every = 500*ms })
-    end
-  end
-end
-
--- A new cluster must drop every kind of member, whether the log or a snapshot lists it. A learner that never starts
--- costs no process.
----@param swarm swarm.state
-local function maybe_add_learner(swarm)
-  if swarm.world.has_pinned_faults or random(3) == 1 or not api.has_gateway(swarm) then return end
-  local leader = swarm.c:await_leader()
-  local request = { peerURLs = { "http://absent1:2380" }, isLearner = true }
-  if not api.post(swarm, leader, "cluster/member/add", request) then return end
-
-  local cli = swarm.c:client { endpoints = leader, timeout = 3*s }
-  api.batch(cli, random(40), function() return "put", "filler", new_value() end)
-end
-
-function endings.restore(swarm)
-  local c = swarm.c
-  maybe_add_learner(swarm)
-  local leader = c:await_leader()
-  local verify, backup = write_last(swarm, leader), c:backup(leader)
-  if not backup then return record("skipped_endings", 1) end
-  for _, m in ipairs(running(c)) do m:crash() end
-  expect(c:restore(backup, { within = 60*s }))
-  verify()
-end
-
-function endings.force_new_cluster(swarm)
-  local c = swarm.c
-  maybe_add_learner(swarm)
-  local survivor = c:await_leader()
-  local verify = write_last(swarm, survivor)
-  for _, m in ipairs(running(c)) do
-    if m ~= survivor then
-      m:crash()
-      m:wipe()
-    end
-  end
-  survivor:stop()
-  eventually(function() return not survivor.alive end, { within = 60*s })
-  expect(c:force_new_cluster(survivor))
-  verify()
+  return term and swarm.c:await_leader().term > term
 end
 
 -- The cluster shrinks to one voter, and its leader is the last to leave. The random faults never go that far, because a
@@ -137,12 +68,14 @@ function endings.sole_voter(swarm, clients)
   local has_succeeded = stage.elect { heir } and writer:put("heir", new_value())
   is_waiting = false
   reached("a removed leader outlived the first write of a sole voter", has_succeeded and leader.alive or false)
+  count("sole_voter", has_succeeded) -- A known bug may end the run at the next read.
   reader:get("heir")
 
   if not offers("native") then leader:clock { drift = 0 } end
   if cut then cut:undo() end
   if slow_link then slow_link:undo() end
   stage.await(10*s, function() return not leader.alive end)
+  return has_succeeded
 end
 
 -- etcd refuses a change of membership until all peers have been connected for 5 s.
@@ -157,7 +90,7 @@ end
 function endings.idle_restart(swarm, clients)
   clients.may_write = false -- A write would sync the commit index of the removal.
   local on = settle(swarm)
-  if not (on and changes.idle_restart(on)) then record("skipped_endings", 1) end
+  return on and changes.idle_restart(on) or record("skipped_endings", 1)
 end
 
 -- A member is replaced while the victim's disk stalls, so that the victim logs both changes in one write.
@@ -169,14 +102,15 @@ function endings.comeback(swarm)
   sleep(6*s)
 
   victim:disk { stall = 10*s } -- A request may have to time out at the victim first.
-  spawn(function()
-    if on:write(on.leader) and c:promote(learner) then c:remove_member(leaver) end
+  local replacement = spawn(function()
+    return on:write(on.leader) and c:promote(learner) and c:remove_member(leaver)
   end)
   sleep(9.5*s)
   on.clients[on.leader.name]:async("put", "large", padded_value(8*KiB)) -- Only a write of several pages tears.
 
   changes.come_back(on, victim, { victim }, function() sleep(1*s) end, "before:syscall fdatasync /wal/")
   c:await_healthy { within = 60*s }
+  return replacement.done and replacement.value
 end
 
 -- Two voters are added while the leader applies nothing, and a bare majority of the old voters then takes a write.
@@ -184,7 +118,10 @@ function endings.hasty_growth(swarm)
   local c, on = swarm.c, settle(swarm)
   if not on or #on.followers < 2 or offers("native") then return record("skipped_endings", 1) end
 
-  at("before:func (*EtcdServer).applyConfChange", { member = on.leader, nth = 1, hold = 2*s }, function() end)
+  local is_held = false
+  at("before:func (*EtcdServer).applyConfChange", { member = on.leader, nth = 1, hold = 2*s }, function()
+    is_held = true
+  end)
   for _ = 1, 2 do
     spawn(function() c:add_member { start = false } end)
     sleep(250*ms)
@@ -195,14 +132,19 @@ function endings.hasty_growth(swarm)
   sleep(300*ms)
   c:heal()
   sleep(3*s)
+  return is_held
 end
 
----@type table<string, fun(swarm: swarm.state)>
-local with_clients = { none = function() end }
-for name, ending in pairs(endings) do
-  with_clients[name] = function(swarm)
-    traffic.during(swarm.c, function(clients) ending(swarm, clients) end)
-  end
+-- Lets a campaign name the endings that have not reached their states.
+local function announce()
+  for name in pairs(STATES) do count(name, false) end
 end
 
-return with_clients
+---@param swarm swarm.state
+---@param name string an ending, or "none"
+local function run(swarm, name)
+  if name == "none" then return end
+  traffic.during(swarm.c, function(clients) count(name, endings[name](swarm, clients)) end)
+end
+
+return { all = endings, announce = announce, run = run }

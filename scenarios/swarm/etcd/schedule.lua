@@ -1,77 +1,79 @@
--- Which sequences a seed of the etcd fuzzer runs. A seed has either sequences or random faults: sequences need a quiet
--- cluster for their exact expectations, and both together would double the cost of a run.
+-- Which sequences a random seed of the etcd fuzzer runs. A seed has either sequences or random faults: sequences need a
+-- quiet cluster for their exact expectations, and both together would double the cost of a run.
 
 local administration = require "etcd.administration"
-local aliases = require "etcd.episodes.aliases"
 local faults = require "faults"
+local features = require "etcd.features"
 local interleavings = require "programs.interleavings"
-local names = require "names"
 local sequences = require "programs.sequences"
+local setup = require "sequences.setup"
 local state_audit = require "etcd.state_audit"
 
 local schedule = {}
 
-for name, sequence in pairs(require "etcd.sequences.raft") do sequences.all[name] = sequence end
-local CONSENSUS = names.keys(sequences.all)
 -- The names must be literals. Otherwise a campaign of the whole folder does not recognise these files as modules.
+local raft = require "etcd.sequences.raft"
 local recovery = require "etcd.sequences.recovery"
 local backlogs = require "etcd.sequences.backlogs"
 local refusals = require "etcd.sequences.refusals"
 local access = require "etcd.sequences.access"
 local contention = require "etcd.sequences.contention"
-for _, module in ipairs { recovery, backlogs, refusals, access, contention, aliases.sequences } do
+local bootstrap = require "etcd.sequences.bootstrap"
+local of_paths = require("etcd.sequences.aliases").sequences
+local of_episodes = require("etcd.episodes.aliases").sequences
+for _, module in ipairs { raft, recovery, backlogs, refusals, access, contention, bootstrap, of_paths, of_episodes } do
   for name, sequence in pairs(module) do sequences.all[name] = sequence end
 end
 
--- A sequence occurs more often if it has many variants, or applies to few configurations.
-local STORAGE = {
-  "restart", "restart", "snapshot", "snapshot", "snapshot", "interrupted_snapshot", "interrupted_compaction",
-  "interrupted_defrag", "replacement", "retention", "retention", "watch_backlog", "large_history", "large_history",
-  "large_events",
-}
-local REQUESTS = { "invalid_changes", "lease_queue", "invalid_requests", "alarms", "rare_calls", "many_watches" }
+-- These come last, because they often meet a known bug that ends the run.
+local OVERLAPPING = { "generated_requests", "overlapping_maintenance" }
+local DRAWN_COUNT = 3
 
--- A round of seeds goes through all lists. Its other turns are for random faults.
-local SCRIPTED_TURNS, RANDOM_TURNS = math.max(#CONSENSUS, #STORAGE), 10
+-- After a loss of data, the checkers would be blind for the rest of the run.
+local drawable = {}
+for name, sequence in pairs(sequences.all) do
+  if not (sequence.loses_data or setup.has(OVERLAPPING, name)) then table.insert(drawable, name) end
+end
 
-local has_drawn_holds = false
+-- Lets a campaign name the sequences that have not reached their states. The paths stand for their aliases.
+function schedule.announce()
+  for name, sequence in pairs(sequences.all) do
+    local is_due = not sequence.is_alias and features.VERSION >= (sequence.since or 0)
+    if is_due then reached(sequence.state, false, "sequence " .. name) end
+  end
+end
 
 ---@param swarm swarm.state
 ---@param of_features string[] the sequences that test the boot's features
----@param are_wanted boolean false leaves only those that the user names
----@param is_short boolean the seed runs only one sequence of its turn
+---@param is_short boolean the seed runs only one of them
+---@param has_first_pass boolean that runs each sequence too, so fewer seeds need to
 ---@return string[]
-function schedule.draw(swarm, of_features, are_wanted, is_short)
-  local turns = {}
-  for i = 1, SCRIPTED_TURNS + RANDOM_TURNS do turns[i] = i end
-  local turn, drawn = choose_evenly("sequence", turns), {}
-  for _, sequence in pairs(are_wanted and sequences.all or {}) do reached(sequence.state, false) end
-  if are_wanted and turn <= SCRIPTED_TURNS then
-    if #of_features > 0 then drawn[1] = choose_evenly("sequence of a feature", of_features) end
-    if turn % 4 == 0 then drawn[#drawn + 1] = "every_option" end
-    for _, list in ipairs { REQUESTS, STORAGE, CONSENSUS } do
-      drawn[#drawn + 1] = sequences.usable(swarm, list[(turn - 1) % #list + 1], list)
-    end
-    if turn % 4 == 1 then drawn[#drawn + 1] = sequences.usable(swarm, "follow_ups", {}) end
-    if turn == SCRIPTED_TURNS then drawn[#drawn + 1] = sequences.usable(swarm, "reused_address", {}) end
+function schedule.draw(swarm, of_features, is_short, has_first_pass)
+  local drawn = {}
+  if choose_evenly("sequences", { 1, 2, 3, 4, 5 }) > (has_first_pass and 1 or 3) then return drawn end
 
-    -- Last, because generated requests often meet a known bug that ends the run.
-    local overlap = turn % 3 == 0 and "overlapping_maintenance" or "generated_requests"
-    drawn[#drawn + 1] = sequences.usable(swarm, overlap, { "generated_requests", "overlapping_maintenance" })
+  if #of_features > 0 then drawn[1] = choose_evenly("sequence of a feature", of_features) end
+  for place = 1, DRAWN_COUNT do
+    local name = sequences.usable(swarm, choose_evenly("sequence " .. place, drawable), drawable)
+    if not setup.has(drawn, name) then table.insert(drawn, name) end
   end
-  if is_short then drawn = { shuffle(drawn)[1] } end
-  has_drawn_holds = are_wanted and not is_short and choose_evenly("lasting holds", { false, false, false, true })
-  return sequences.choose(drawn)
+  table.insert(drawn, (sequences.usable(swarm, choose(OVERLAPPING), OVERLAPPING)))
+
+  if is_short then return { choose(drawn) } end
+  return drawn
 end
 
 declare_param("lasting_holds", {})
 
 ---@param swarm swarm.state
 ---@param chosen string[]
-function schedule.run(swarm, chosen)
-  if #chosen > 0 and param("lasting_holds", has_drawn_holds) then interleavings.hold_throughout(swarm.c) end
+---@param may_hold? boolean a quarter of such seeds delay goroutines throughout
+function schedule.run(swarm, chosen, may_hold)
+  local has_holds = may_hold and choose_evenly("lasting holds", { false, false, false, true })
+  if #chosen > 0 and param("lasting_holds", has_holds or false) then interleavings.hold_throughout(swarm.c) end
   for _, name in ipairs(chosen) do
-    sequences.run(swarm, name)
+    local is_reached, sequence = sequences.run(swarm, name), sequences.all[name]
+    if is_reached and not sequence.is_alias then reached(sequence.state, true, "sequence " .. name) end
     faults.await_answer(swarm, faults.prober(swarm))
     state_audit.run(swarm)
   end

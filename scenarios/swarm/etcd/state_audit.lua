@@ -1,9 +1,10 @@
 -- Adds what only etcd has to the step catch_up of c:audit, which compares indexes and keys: all voters must agree on
--- their alarms, leases, members, accounts and hashes, and answer on their streams. Leases expire while this module
--- asks, so it repeats its questions, and only a complaint that lasts is a finding.
+-- their alarms, leases, members, accounts and hashes, and answer on their streams. Raft must use the listed members.
+-- Leases expire while this module asks, so it repeats its questions, and only a complaint that lasts is a finding.
 
 local api = require "etcd.api"
 local audits = require "audits"
+local configurations = require "etcd.configurations"
 local new_value = require "programs.new_value"
 
 local state_audit = {}
@@ -14,6 +15,7 @@ local NOT_FOUND = 404 -- This version of etcd lacks the endpoint.
 ---@class swarm.auditee
 ---@field m faultline.member
 ---@field cli faultline.client
+---@field listed? table[] its latest list of the members
 
 ---@class swarm.audit
 ---@field swarm swarm.state
@@ -75,7 +77,10 @@ function views.members(_, voter)
   local members, err = voter.cli:members()
   if not members then return nil, api.exchange_text("member list", nil, err) end
   local lines = {}
-  for i, listed in ipairs(members) do lines[i] = listed.id .. "=" .. listed.name end
+  for i, listed in ipairs(members) do
+    lines[i] = ("%s=%s@%s%s"):format(listed.id, listed.name, listed.url, listed.learner and "(learner)" or "")
+  end
+  voter.listed = members
   return sorted_text(lines)
 end
 
@@ -175,9 +180,6 @@ end
 ---@type table<faultline.member, faultline.client> a new client would cost a handshake and a login
 local clients = {}
 
--- For a new cluster. A simple token names a log index, and etcd waits for that index instead of refusing the token.
-function state_audit.forget_clients() clients = {} end
-
 ---@param c faultline.cluster
 ---@param m faultline.member
 ---@return faultline.client
@@ -213,6 +215,10 @@ local function inspect(audit)
     local complaint, evidence = compare(audit, name)
     if complaint then return complaint, evidence end
   end
+
+  local first = audit.voters[1]
+  local complaint, evidence = configurations.compare(audit.swarm.c, first.m, first.listed)
+  if complaint then return complaint, evidence end
   if not audit.has_alarm then return probe_watches(audit) end -- Only a write makes progress visible.
 end
 

@@ -2,6 +2,7 @@
 
 local changes = require "faults.changes"
 local lasting = require "faults.lasting"
+local passage = require "paths.passage"
 local setup = require "sequences.setup"
 local sides = require "sides"
 local stage = require "programs.stage"
@@ -10,6 +11,7 @@ local stage = require "programs.stage"
 ---@field needs? string a capability
 ---@field sizes integer[] the numbers of members to draw from, the fewest first
 ---@field cluster? table the options that most of its seeds have
+---@field quota? integer of the store
 ---@field loses_minority? boolean no audit follows
 ---@field start? fun(c: faultline.cluster) starts the members
 ---@field run? fun(on: swarm.stage): any returns whether the outcome of each change is known
@@ -187,6 +189,18 @@ episodes.missed_changes = {
     end
     sleep(choose { 0, 2*ms, E, E })
     changes.lose_minority(c, voters, #voters)
+  end,
+}
+
+-- Every kind of state that the built-in core has goes through two paths.
+episodes.paths = {
+  needs = "model", sizes = { 1, 3, 3, 4, 4, 5 }, cluster = { snapshot_entries = 10, catchup_entries = 1 },
+  quota = 256*KiB,
+  run = function(on)
+    local state = passage.make(on.swarm, { owns_cluster = true })
+    passage.run(state, "any,any", true)
+    passage.restart(state)
+    return true
   end,
 }
 

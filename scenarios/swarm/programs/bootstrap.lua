@@ -121,9 +121,11 @@ end
 ---@param are_faults_pinned boolean
 ---@param kills integer
 ---@param within number
+---@param is_planned? boolean replaces the draw
 ---@return boolean has_formed if not, the script must end
-function bootstrap.run(c, are_faults_pinned, kills, within)
+function bootstrap.run(c, are_faults_pinned, kills, within, is_planned)
   local is_drawn = choose_evenly("bootstrap_faults", { false, false, false, true })
+  if is_planned ~= nil then is_drawn = is_planned end
   reached("a fault interrupted the bootstrap", false)
   if param("bootstrap_faults", is_drawn and not are_faults_pinned) then return bootstrap.disturb(c, kills, within) end
   c:await_healthy { within = within }

@@ -5,6 +5,7 @@
 --
 --     prepare ─▶ begin the recovery ─▶ strike at a step ─▶ keep the leader away ─▶ let the victim lead ─▶ heal
 --
+-- The kinds of paths/kinds.lua go through all rounds.
 -- Nothing here names a file, function or log line of any system, and the checkers decide.
 
 local disk_errors = require "programs.disk_errors"
@@ -12,6 +13,7 @@ local faults = require "faults"
 local new_value = require "programs.new_value"
 local operator = require "programs.operator"
 local padded_value = require "programs.padded_value"
+local passage = require "paths.passage"
 local quorums = require "programs.quorums"
 local setup = require "sequences.setup"
 local sides = require "sides"
@@ -280,6 +282,7 @@ all.shutdown = {
 function round:leave_behind(rest)
   local leader, interval = stage.elect(rest), self.swarm.world.cluster.snapshot_entries
   if not self:write(leader) and offers("registers") then return nil end
+  if self.number == 1 and self.swarm.kinds and leader then passage.change(self.swarm.kinds, leader) end
   for _ = 1, offers("registers") and interval <= 20 and interval + 5 or 0 do
     if not self.clients[leader.name]:put("filler", new_value()) then break end
   end
@@ -593,9 +596,15 @@ function recoveries.run(swarm, name, round_count)
   reached("a write needed a member whose recovery was interrupted", false)
   recovery_step(name)
 
+  local function leader() return c:leader() or operator.in_service(c)[1] end
+  if not recovery.is_new_cluster then
+    swarm.kinds = swarm.kinds or passage.make(swarm, { voters = c:members(), via = leader() })
+    passage.change(swarm.kinds, leader())
+  end
+
   local learned
   for number = 0, param("rounds", round_count or recovery.rounds) do
-    local on = setmetatable(stage.new(swarm, c:leader() or operator.in_service(c)[1]), round)
+    local on = setmetatable(stage.new(swarm, leader()), round)
     on.recovery, on.number, on.steps, on.habits, on.is_first_start = name, number, learned, habits, false
     if number == 0 then
       steps.ignore(c, function()
@@ -619,6 +628,11 @@ function recoveries.run(swarm, name, round_count)
       return false
     end
     if recovery.strikes_each_disk_step and learned and number >= #learned then break end
+  end
+
+  if swarm.kinds and not swarm.is_stuck then -- The last victim often leads by now.
+    swarm.kinds:forget_clients(c:members())
+    passage.use(swarm.kinds, leader())
   end
   return true
 end

@@ -12,6 +12,9 @@ local stage = require "programs.stage"
 ---@field voters integer the fewest that it needs
 ---@field faults? string[] those that it injects, apart from the deaths of members
 ---@field kills? boolean
+---@field since? integer the first version of etcd that it suits, such as 3005014
+---@field is_alias? boolean it stands for paths
+---@field loses_data? boolean only the first pass, or the user, chooses it
 ---@field applies? fun(swarm: swarm.state): any
 ---@field run fun(on: swarm.stage): any returns whether it reached the state
 
@@ -116,9 +119,9 @@ all.longer_log_older_term = {
     local voters = setup.others(far, new)
     on:separate { new }
     stage.reboot(voters)
-    on:write(on:elect_others(setup.others(on.c:members(), new), voters))
+    local has_written = on:write(on:elect_others(setup.others(on.c:members(), new), voters))
     if random(2) == 1 then stage.reboot(near) end -- The overwritten entries must not return from the disk.
-    return true
+    return has_written
   end,
 }
 
@@ -193,7 +196,7 @@ all.no_quorum = {
       on:send_writes(far[1], 1)
       sleep(E)
     end
-    return true
+    return not (offers("revisions") and stage.leader_among(on:voters())) -- etcd's leader notices, and steps down.
   end,
 }
 
@@ -254,6 +257,7 @@ end
 -- With a driver, the caller has waited for the cluster to recover.
 ---@param swarm swarm.state
 ---@param name string
+---@return any is_reached
 function sequences.run(swarm, name)
   local c, sequence = swarm.c, all[name]
   reached(sequence.state, false)
@@ -264,9 +268,11 @@ function sequences.run(swarm, name)
   if not can_run then return record("skipped_sequences", 1) end
   note("sequence " .. name)
   on:write(on.leader)
-  reached(sequence.state, sequence.run(on) or false)
+  local is_reached = sequence.run(on)
+  reached(sequence.state, is_reached or false)
   on.is_over = true
   faults.heal(swarm)
+  return is_reached
 end
 
 return sequences

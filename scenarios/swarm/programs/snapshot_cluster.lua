@@ -7,6 +7,7 @@ local compaction_search = require "programs.compaction_search"
 local compound = require "faults.compound"
 local new_value = require "programs.new_value"
 local operator = require "programs.operator"
+local passage = require "paths.passage"
 local quorums = require "programs.quorums"
 local setup = require "sequences.setup"
 local sides = require "sides"
@@ -48,6 +49,7 @@ local MESSAGES_PER_ENTRY_MAX = 40
 ---@field has_caught_up? boolean those who were behind have served in the last catch-up
 ---@field catch_up_bytes? integer all that the network has carried until then
 ---@field steps table<string, string[]> of a compaction and of a catch-up
+---@field kinds swarm.path_state the keys and leases of paths/kinds.lua
 ---@field reader? faultline.client
 ---@field has_struck? boolean a fault has just interrupted the writes
 ---@field is_stuck? boolean the script must end, so that the final checks tell the cause
@@ -139,6 +141,10 @@ function cluster:change_old_keys(generation)
   self:send("changed", new_value()):await()
   for number = 1, LARGE_COUNT, 3 do self:send("large" .. number, large_value(self.value_size)):await() end
   if offers("delete") then self:send("deleted" .. generation):await() end
+
+  local earlier_count = self.kinds.write_count
+  passage.change(self.kinds, self.quorums.leader)
+  self.write_count = self.write_count + self.kinds.write_count - earlier_count
 end
 
 -- Only the log keeps these values. A hexadecimal digit has half a byte that no compression can save.
@@ -400,6 +406,8 @@ function cluster.boot(swarm, value_size)
   }, cluster)
   self:require_service(c:members())
   self.compaction:learn_idle(TIMER_MAX)
+  self.kinds = passage.make(swarm, { voters = c:members(), via = self:source() })
+  self.write_count = self.kinds.write_count
   self:write_first_keys()
 
   compaction_search.run(self)

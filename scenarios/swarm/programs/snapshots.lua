@@ -5,19 +5,21 @@
 --                  writes, or to one that has had further writes; each of these endings misses some bugs.
 --                  Then another loses power right after a whole compaction and one write.
 --     catch-up     A member needs a snapshot. Its catch-up is interrupted at a step of its disk or of the network.
+--     members      A member learns of a new voter from a snapshot.
 --     size         A member misses over 8 MiB, as a snapshot or as a backlog.
 --     duration     A member is down for minutes.
 --     idleness     A read follows each write, and so each compaction.
 --
--- The member must then lead, and show the old keys. Nothing here names a file, threshold or option of any server.
+-- The member must then lead, and show the old keys and the kinds of paths/kinds.lua. Nothing here names a file,
+-- threshold or option of any server.
 
 local audits = require "audits"
 local compound = require "faults.compound"
 local disk_names = require "programs.disk_names"
 local faults = require "faults"
-local leases = require "workloads.leases"
 local long_absences = require "programs.long_absences"
 local new_value = require "programs.new_value"
+local passage = require "paths.passage"
 local quorums = require "programs.quorums"
 local setup = require "sequences.setup"
 local snapshot_cluster = require "programs.snapshot_cluster"
@@ -262,6 +264,32 @@ local function interrupt_catch_up(on)
   depend_on(on, victim, others, choose_evenly("restart after " .. name, { true, false }))
 end
 
+-- The member must then serve together with the newcomer, which only the snapshot names.
+---@param on swarm.snapshot_cluster
+---@param swarm swarm.state
+local function miss_members(on, swarm)
+  local members = passage.make(swarm, { kinds = { "members" }, voters = on.holders, owns_cluster = true })
+  passage.change(members)
+  local added, refusal = members.data.members.added, members.data.members.error
+  reached("a member missed a new voter, and then a compaction", added or false)
+  if not added then
+    on:end_absences()
+    local is_undone = not refusal.member or on.c:remove_member(refusal.member)
+    expect(is_undone or not checker_runs("progress"), "a healed cluster removes a member")
+    return
+  end
+
+  local founders = on.holders
+  on.holders = quorums.with(founders, added)
+  on:require_service(on.holders)
+  on.has_missed_interval = false
+  on:write_past_compaction(on.holders)
+  if on.is_stuck then return end
+
+  on:wake()
+  depend_on(on, on.behind[1], join(quorums.with(founders, added), { table.unpack(on.behind, 2) }))
+end
+
 -- --- size, duration and idleness ---
 
 ---@param on swarm.snapshot_cluster
@@ -310,6 +338,7 @@ local function list_cases(on, can_interrupt_compaction)
   if on.interval and on.has_spare then
     table.insert(rare, 2, "large snapshot")
     table.insert(usual, "catch-up")
+    if offers("change") then table.insert(rare, "members") end
   end
   if on.interval and can_interrupt_compaction then table.insert(usual, "compaction") end
   if not on.interval and on.has_spare then table.insert(rare, 1, "long catch-up") end
@@ -333,7 +362,6 @@ end
 local function run(c, world, sizes)
   c:await_healthy { within = 60 * E }
   local swarm = faults.begin(c, world, {})
-  local release_leases = leases.accompany(c) -- The boot's compactions put them into snapshots.
   local on = snapshot_cluster.boot(swarm, sizes.usual)
   local interruptions_of_compaction = on.interval and stage.can_kill() and list_compaction_cases(on) or {}
   c:end_boot()
@@ -356,6 +384,8 @@ local function run(c, world, sizes)
     interrupt_compaction(on, choose_in_turn(interruptions_of_compaction))
     local can_cut_power = on.has_spare and c:tolerates("power_off") and c:tolerates("crash_all") and not on.is_stuck
     if can_cut_power and (on.interval <= CHEAP_INTERVAL or random(4) == 1) then cut_power_after_compaction(on) end
+  elseif case == "members" then
+    miss_members(on, swarm)
   elseif case == "long catch-up" then
     depend_on(on, on.behind[1], join(on.holders, { table.unpack(on.behind, 2) }))
   elseif case == "long outage" then
@@ -365,7 +395,7 @@ local function run(c, world, sizes)
   else
     depend_on_returned(on, long_absences.miss_large_state(on, case:match "^large (%a+)$", sizes.largest))
   end
-  release_leases()
+  if not on.is_stuck then passage.use(on.kinds, on.quorums.leader) end
   if not on.has_spare then -- No other member can take over, so one must return with all that it had.
     c:inject(c:tolerates("crash") and "crash" or "pause", { on = choose(c:members()) })
     sleep(E)

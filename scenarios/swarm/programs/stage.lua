@@ -16,7 +16,6 @@ local KEY = "sequence"
 ---@field leader faultline.member at the start
 ---@field followers faultline.member[] the other voters, shuffled
 ---@field clients table<string, faultline.client> by member name; each stays on its member's side of a partition
----@field compact? fun() the second compaction of etcd's subject `history`
 ---@field is_over? boolean
 local stage = { KEY = KEY }
 stage.__index = stage

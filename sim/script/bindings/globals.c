@@ -404,6 +404,11 @@ static int call_not_applicable(lua_State *lua)
     script_doom(lua, SCRIPT_INAPPLICABLE, "%.200s", script_check_text(lua, 1, call));
 }
 
+static int call_has_known_bug(lua_State *lua)
+{
+    return script_call_has_known_bug(lua);
+}
+
 static int call_not_tested(lua_State *lua)
 {
     return script_call_not_tested(lua);

@@ -13,6 +13,8 @@
 #include "sim/world/faults/table.h"
 
 #define INVENTORY_NATIVE "native" /* A further subject of the evidence INVENTORY. */
+/* Begins the key of an entry that a fuzzer names with reached(), such as a path, a sequence or a feature of etcd. */
+#define INVENTORY_CASE_PREFIX "case "
 
 enum inventory_column {
     INVENTORY_CORES,

@@ -139,7 +139,7 @@ end
 -- What is neither among these nor in the table of faults only asks, or is made of those that are.
 local modes = {
   cluster = {
-    act = "bootstrap start client load app service kill_commands end_boot demand",
+    act = "bootstrap start client load app service kill_commands end_boot declare demand",
     call = [[await_healthy await_converged add_member promote remove_member change_members update_member
       audit turn move_leader backup restore force_new_cluster exec http]],
   },

@@ -1,10 +1,10 @@
 -- The sequences, workloads, fault and parameters of servers.lua that stand for episodes or for their operations. Here
 -- they also meet that fuzzer's features, cluster sizes and random faults.
 
-local create_subjects = require "etcd.sequences.subjects"
 local Dice = require "etcd.episodes.dice"
 local faults = require "faults"
 local operations = require "etcd.episodes.operations"
+local passage = require "paths.passage"
 local Series = require "etcd.episodes.series"
 local setup = require "sequences.setup"
 
@@ -25,17 +25,23 @@ end
 
 -- --- sequences ---
 
--- The member must keep the leases, permissions and members that it had before the episodes.
+-- The member must keep the leases and accounts that it had before the episodes.
 ---@param state string
 ---@param voters integer
 ---@param choice episodes.choice
 ---@return swarm.server_sequence
 local function sequence(state, voters, choice)
   local function run(on)
-    local subject = create_subjects(on, on.followers[1] or on.leader, { "leases", "permissions", "members" })
-    subject.change()
-    local is_interrupted = run_series(on.swarm, choice)
-    subject.verify()
+    if on.swarm.world.cluster.quota then return run_series(on.swarm, choice) end -- It may stop any write.
+
+    local kinds = passage.make(on.swarm, { kinds = { "leases", "accounts" } })
+    local is_interrupted = passage.take(kinds, "of episodes", function(_, change)
+      change()
+      local has_interrupted = run_series(on.swarm, choice)
+      kinds:forget_clients(kinds.voters)
+      return has_interrupted
+    end)
+    passage.finish(kinds)
     return is_interrupted
   end
   return { state = state, voters = voters, run = run }
@@ -44,15 +50,9 @@ end
 aliases.sequences = {
   interrupted_compaction = sequence("a member died in a compaction that was not its first", 1,
     { operation = "compact", interruption = "kill" }),
-  interrupted_defrag = sequence("a member died during or just after a defragmentation", 1,
-    { operation = "defrag", interruption = "kill" }),
-  interrupted_snapshot = sequence("a member died while it installed a snapshot", 3,
-    { operation = "install_snapshot", interruption = "kill" }),
   overlapping_maintenance = sequence("other maintenance overlapped a long compaction", 1,
     { operation = "compact", interruption = "hold", meanwhile = MAINTENANCE }),
 }
-
-function aliases.sequences.interrupted_snapshot.applies(swarm) return swarm.world.cluster.snapshot_entries <= 20 end
 
 function aliases.sequences.overlapping_maintenance.applies(swarm)
   return swarm.world.cluster.compaction_batch and not swarm.world.cluster.quota

@@ -7,9 +7,10 @@ local parameters = {}
 local OF_EPISODES = { "operation", "meanwhile", "interruption", "episodes" }
 -- The parameters of servers.lua that episodes lack.
 local OF_SERVERS = {
-  "administration", "audit", "bootstrap_faults", "chains", "discovery", "downgrade", "duration", "ending", "faults",
-  "features", "handovers", "holds", "lasting_holds", "learners", "length", "lock_holds", "objects", "revoke_leases",
-  "rounds", "sequence", "socket_buffer", "timed_faults", "triggered", "turns", "upgrade", "workloads",
+  "administration", "audit", "bootstrap_faults", "chains", "condition", "discovery", "downgrade", "duration", "ending",
+  "faults", "features", "handovers", "holds", "lasting_holds", "learners", "length", "lock_holds", "objects", "path",
+  "revoke_leases", "rounds", "sequence", "socket_buffer", "timed_faults", "timer", "triggered", "turns", "upgrade",
+  "workloads",
 }
 
 ---@param list string[]

@@ -19,6 +19,12 @@ values.PREFIX, values.KEY, values.NAME = "~/", "~/b", "generated"
 local QUEUE, TTL_MAX, NESTING_MAX = "queue", 9000000000, 2
 local base64, largest, smallest = api.base64, math.maxinteger, math.mininteger
 
+-- The kinds of paths/kinds.lua store these too.
+values.BOUNDARY_KEYS = { "~/a", "~/b\0", "~/c", "~/\xff", "" }
+values.BOUNDARY_VALUES = { "", "", "\0", ("x"):rep(4096) }
+values.BOUNDARY_LEASES = { 0, -1, largest }
+values.TTL_MAX = TTL_MAX
+
 ---@param usual any
 ---@param boundaries any[]
 ---@return any
@@ -54,9 +60,9 @@ local domains = {
   queue = one_of { base64(QUEUE) },
 }
 
-function domains.key() return base64(mostly(values.KEY, { "~/a", "~/b\0", "~/c", "~/\xff", "" })) end
+function domains.key() return base64(mostly(values.KEY, values.BOUNDARY_KEYS)) end
 
-function domains.value() return base64(mostly(tostring(random(1000000)), { "", "", "\0", ("x"):rep(4096) })) end
+function domains.value() return base64(mostly(tostring(random(1000000)), values.BOUNDARY_VALUES)) end
 
 local BOUNDED_ENDS = { "~0", "~/c", "~/b\0", values.KEY, "~/a" }
 
@@ -73,7 +79,9 @@ function domains.deleted_end(_, depth) return depth == 0 and domains.range_end()
 
 function domains.read_revision(focus, depth) return depth == 0 and domains.revision(focus) or "0" end
 
-function domains.lease(focus) return tostring(mostly(focus.leases[1], { focus.leases[2], 0, -1, largest })) end
+function domains.lease(focus)
+  return tostring(mostly(focus.leases[1], { focus.leases[2], table.unpack(values.BOUNDARY_LEASES) }))
+end
 
 -- For the lease 0, the service grants one that the checkers cannot see.
 function domains.queue_lease(focus) return tostring(choose(focus.leases)) end

@@ -226,7 +226,7 @@ all.full_store = {
 
 -- Each gets the clients of two different members. The second uses what a reply through the first has just returned.
 -- The checkers know what the answers must be.
----@type fun(first: faultline.client, second: faultline.client)[]
+---@type (fun(first: faultline.client, second: faultline.client): any)[]
 local FOLLOW_UPS = {
   function(first, second)
     local lease = first:grant(1*hour)
@@ -237,7 +237,7 @@ local FOLLOW_UPS = {
       function() known:keepalive() end,
       function() known:ttl() end,
     }()
-    known:revoke()
+    return known:revoke()
   end,
   function(first, second)
     local revision = first:put(KEY, new_value())
@@ -253,6 +253,7 @@ local FOLLOW_UPS = {
         if watch then watch:cancel() end
       end,
     }()
+    return revision
   end,
 }
 
@@ -265,11 +266,12 @@ all.follow_ups = {
     for _, cli in ipairs(clients) do cli:get(KEY) end -- Connecting would take longer than the replication.
 
     on:delay_peers(choose { 5*ms, E / 20 })
+    local has_reply = false
     for _ = 1, 2 * ROUNDS do
       shuffle(clients)
-      choose(FOLLOW_UPS)(clients[1], clients[2])
+      has_reply = choose(FOLLOW_UPS)(clients[1], clients[2]) or has_reply
     end
-    return true
+    return has_reply
   end,
 }
 

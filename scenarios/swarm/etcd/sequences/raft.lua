@@ -69,12 +69,13 @@ all.interrupted_transfer = {
     local c, target = on.c, on.followers[1]
     c:hold(on.leader, target)
     if random(3) > 1 then on:write(on.leader) end
-    spawn(function() c:move_leader(target) end)
+    local transfer = spawn(function() return c:move_leader(target) end)
     sleep(E / 4)
     on:send_writes(on.leader, 2)
+    local is_pending = not transfer.done and on.leader.role == "leader"
     if random(2) == 1 then c:heal() else target:crash() end
     eventually(function() return on:write(c:leader()) end, { every = E / 2 })
-    return true
+    return is_pending
   end,
 }
 

@@ -1,13 +1,12 @@
--- A member recovers its state in each of the ways that etcd has. It then leads, and must serve all of that state.
+-- What a member does with old snapshots, and with a peer that remembers an old member.
 
 local administration = require "etcd.administration"
 local api = require "etcd.api"
 local compound = require "faults.compound"
-local create = require "etcd.sequences.subjects"
+local passage = require "paths.passage"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
-local SUBJECTS = { "history", "leases", "permissions", "members", "alarms" }
 local PURGE_INTERVAL, SNAPSHOTS_KEPT = 30*s, 5
 
 ---@type table<string, swarm.server_sequence>
@@ -24,19 +23,6 @@ local function pass_snapshot(on)
   local cli = on:patient_client(stage.elect(on.c:members()) or on.leader)
   api.batch(cli, on.swarm.world.cluster.snapshot_entries + 5, function() return "delete", "absent" end)
   sleep(300*ms)
-end
-
--- Without the feature `short_log`, only a restart drops the entries before a snapshot.
----@param on swarm.stage
----@param m faultline.member isolated
-local function drop_log(on, m)
-  pass_snapshot(on)
-  if not on.swarm.world.cluster.catchup_entries then
-    local others = setup.others(on.c:members(), m)
-    stage.reboot(others)
-    stage.elect(others)
-  end
-  on.c:reset(m) -- TCP would otherwise deliver the entries that were sent meanwhile.
 end
 
 ---@param on swarm.stage
@@ -60,70 +46,6 @@ local function arm(on, m, point, nth, kills)
   end
 end
 
----@param on swarm.stage
----@param m faultline.member
----@param subject swarm.subject
-local function conclude(on, m, subject)
-  compound.revive(on.c:members())
-  on.c:await_healthy { within = 60*s }
-  if on.c:leader() ~= m then on.c:move_leader(m) end
-  subject.verify()
-end
-
--- The member finds the changes in its log, in its database, or in both.
-all.restart = {
-  state = "a member recovered keys, leases and members from its disk", voters = 1,
-  run = function(on)
-    local m = on.followers[1] or on.leader
-    local subject = create(on, m, SUBJECTS)
-    sleep(choose { 0, 200*ms })
-    subject.change()
-    if random(3) == 1 then on.compact() end
-    if random(3) > 1 then pass_snapshot(on) end
-    sleep(choose { 0, 200*ms })
-    stage.kill(random(3) == 1 and on.c:members() or { m })
-    conclude(on, m, subject)
-    return true
-  end,
-}
-
-all.snapshot = {
-  state = "a member learned of changed keys, leases and members from a snapshot", voters = 3, applies = takes_snapshots,
-  run = function(on)
-    local m = on.followers[1]
-    local subject, await = create(on, m, SUBJECTS), arm(on, m, "receive MsgSnap", 1)
-    on.c:isolate(m)
-    subject.change()
-    if random(2) == 1 then on.compact() end
-    drop_log(on, m)
-    on.c:heal()
-    local has_received = await(5*s)
-    on.c:await_healthy { within = 60*s }
-    pass_snapshot(on) -- Its own next snapshot must build on the one that it got.
-    if random(2) == 1 then stage.kill { m } end
-    conclude(on, m, subject)
-    return has_received
-  end,
-}
-
--- The removed member may be absent, and then learns of its removal only by being turned away.
-all.replacement = {
-  state = "an initial member was removed, wiped and added again", voters = 3,
-  run = function(on)
-    local c, m = on.c, choose { on.leader, on.followers[1] }
-    local subject = create(on, m, { "leases", "permissions" })
-    subject.change()
-    if m ~= on.leader and random(2) == 1 then m:crash() end
-    if not c:remove_member(m) then return false end
-    compound.revive { m }
-    eventually(function() return not m.alive end, { within = 60*s, every = 100*ms })
-    m:wipe()
-    administration.add(c, { on = m })
-    conclude(on, m, subject)
-    return true
-  end,
-}
-
 ---@param m faultline.member
 ---@return integer
 local function count_snapshots(m)
@@ -136,7 +58,7 @@ end
 
 -- etcd holds on to old files and entries for 30 s. That the entries are gone shows when a follower needs them.
 all.retention = {
-  state = "old snapshots and entries were released after a failed transfer", voters = 3,
+  state = "old snapshots and entries were released after a failed transfer", voters = 3, since = 3005014,
   applies = function(swarm)
     return swarm.world.cluster.catchup_entries and not api.is_overridden(swarm.c, "snapshot-count")
       and not api.is_overridden(swarm.c, "catchup-entries")
@@ -170,29 +92,53 @@ all.retention = {
   end,
 }
 
--- A member that was removed while it was cut off still runs, and still sends to the addresses that it knows. One of
--- those now belongs to a member with another id.
+-- A member that has missed a replacement still sends to the addresses that it knows. One of those now belongs to a
+-- member with another id. A fourth voter keeps the quorum meanwhile.
+---@param on swarm.path_state
+---@param change fun()
+---@return boolean? was_turned_away
+local function reuse_address(on, change)
+  local c, replaced, has_mismatch = on.c, on.m, false
+  local outdated = setup.others(on.voters, replaced, on:leader())[1]
+  change()
+  local substitute = administration.add(c, {})
+  sleep(6*s) -- Until then, etcd refuses the next change.
+
+  c:isolate(outdated)
+  on.absentee = outdated
+  administration.remove(c, replaced)
+  if replaced.alive then replaced:crash() end
+  replaced:wipe()
+  replaced:on("ID mismatch", function() has_mismatch = true end)
+
+  -- etcd refuses a new member once it has noticed that a voter is away.
+  local is_added = c:add_member { on = replaced, within = 60*s }
+  c:partition({ outdated }, setup.others(c:members(), outdated, replaced))
+  c:reset(outdated)
+  stage.await(is_added and 10*s or 0, function() return has_mismatch end)
+
+  c:heal()
+  on.absentee, on.is_new_member = nil, true
+  on:forget_clients { replaced }
+  if not is_added then on.m, on.voters = substitute, { substitute, table.unpack(setup.others(on.voters, replaced)) } end
+  if is_added then
+    while not replaced.alive do -- It exits if the member that it asks has not applied its addition.
+      replaced:restart()
+      sleep(2*s)
+    end
+    on:must("a removal", c, "remove_member", substitute)
+  end
+  return has_mismatch
+end
+
 all.reused_address = {
   state = "a member with an old view reached a new member at a known address", voters = 3,
-  run = function(on)
-    local c, outdated, replaced = on.c, on.followers[1], on.followers[2]
-    local subject = create(on, replaced, { "history", "leases" })
-    c:isolate(outdated)
-    subject.change()
-    if not c:remove_member(outdated) then return false end
-
-    local substitute = administration.add(c, {})
-    c:isolate(outdated) -- From the substitute too.
-    if not (substitute.alive and c:remove_member(replaced)) then return false end
-    eventually(function() return not replaced.alive end, { within = 60*s, every = 100*ms })
-    replaced:wipe()
-    administration.add(c, { on = replaced })
-
-    local has_old_view = outdated.alive
-    c:heal()
-    eventually(function() return not outdated.alive end, { within = 60*s, every = 100*ms })
-    conclude(on, replaced, subject)
-    return has_old_view
+  applies = function(swarm) return not swarm.world.cluster.quota end,
+  run = function(stage_of_sequence)
+    local on = passage.make(stage_of_sequence.swarm, { kinds = { "keys", "leases" } })
+    local is_reached = passage.take(on, "through a reused address", reuse_address)
+    passage.finish(on)
+    return is_reached
   end,
 }
 

@@ -75,40 +75,6 @@ all.invalid_requests = {
   end,
 }
 
----@param on swarm.stage
----@param post fun(path: string, body: table): table|false
-local function try_absent_learner(on, post)
-  local added = post("cluster/member/add", { peerURLs = { "http://absent1:2380" }, isLearner = true })
-  if not added then return end
-  local learner = { ID = added.member.ID }
-  refuses("the promotion of a learner that is behind", post("cluster/member/promote", learner))
-  refuses("a transfer to a learner", post("maintenance/transfer-leadership", { targetID = learner.ID }))
-  if not api.has_flag(on.c, "max-learners") then
-    refuses("a second learner", post("cluster/member/add", { peerURLs = { "http://absent2:2380" }, isLearner = true }))
-  end
-  if post("cluster/member/remove", learner) then refuses("a second removal", post("cluster/member/remove", learner)) end
-end
-
-all.invalid_changes = {
-  state = "unsafe and invalid changes of membership were refused", voters = 2, applies = api.has_gateway,
-  run = function(on)
-    local function post(path, body) return api.post(on.swarm, on.leader, path, body) end
-    local taken, follower = { ("http://%s:2380"):format(on.leader.name) }, api.id(on.followers[#on.followers])
-    api.batch(on:patient_client(on.leader), 40, function() return "delete", "absent" end) -- A learner has a way to go.
-    refuses("a peer URL that is in use", post("cluster/member/add", { peerURLs = taken, isLearner = true }))
-    refuses("a peer URL that is in use", post("cluster/member/update", { ID = follower, peerURLs = taken }))
-    refuses("the promotion of a voter", post("cluster/member/promote", { ID = follower }))
-    refuses("the removal of a stranger", post("cluster/member/remove", { ID = "1" }))
-    try_absent_learner(on, post)
-    if #on.followers % 2 == 1 or api.has_flag(on.c, "strict-reconfig-check") then return true end
-    for i = 1, #on.followers // 2 do on.followers[i]:crash() end
-    sleep(E)
-    refuses("a removal that breaks the quorum", post("cluster/member/remove", { ID = follower }))
-    refuses("an addition that breaks the quorum", post("cluster/member/add", { peerURLs = { "http://absent3:2380" } }))
-    return true
-  end,
-}
-
 ---@param cli faultline.client
 ---@param when string
 local function refuses_growth(cli, when)

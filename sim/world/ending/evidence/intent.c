@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/evidence/intent.h"
 
+#include "sim/check/state.h"
 #include "sim/world/ending/evidence/state.h"
 #include "sim/world/steps/steps.h"
 
@@ -23,6 +24,16 @@ void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_stric
     assert(intents >> SIM_INTENT_COUNT == 0);
     world->served->intents = intents;
     world->served->is_strict = is_strict;
+}
+
+void sim_intent_widen(struct sim_world *world, uint32_t intents, bool exceeds_tolerance, bool is_lossy)
+{
+    assert(intents >> SIM_INTENT_COUNT == 0);
+    world->served->intents |= intents;
+    world->options.tolerance_exceeded |= exceeds_tolerance;
+    world->options.tolerance_lossy |= is_lossy;
+    world->check->options.is_exceeded |= exceeds_tolerance;
+    world->check->options.is_lossy |= is_lossy;
 }
 
 struct ending_scenario served_observe_scenario(const struct sim_world *world)
