@@ -88,6 +88,12 @@ static void reset_quorums(struct check *check, const char *declaration)
     }
 }
 
+void check_widen_tolerance(struct check *check, bool is_exceeded, bool is_lossy)
+{
+    check->options.is_exceeded |= is_exceeded;
+    check->options.is_lossy |= is_lossy;
+}
+
 void check_reset(struct check *check, const struct check_options *options)
 {
     check->options = *options;

@@ -138,6 +138,8 @@ struct check *check_new(void);
 void check_free(struct check *check);
 /* A new run in the same memory. */
 void check_reset(struct check *check, const struct check_options *options);
+/* Sets those two options for the rest of the run, if they are true. */
+void check_widen_tolerance(struct check *check, bool is_exceeded, bool is_lossy);
 /* What a run tests, which decides the known findings that apply. The texts are borrowed and may be NULL. */
 struct check_subject {
     const char *scenario;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/evidence/intent.h"
 
-#include "sim/check/state.h"
 #include "sim/world/ending/evidence/state.h"
 #include "sim/world/steps/steps.h"
 
@@ -32,8 +31,7 @@ void sim_intent_widen(struct sim_world *world, uint32_t intents, bool exceeds_to
     world->served->intents |= intents;
     world->options.tolerance_exceeded |= exceeds_tolerance;
     world->options.tolerance_lossy |= is_lossy;
-    world->check->options.is_exceeded |= exceeds_tolerance;
-    world->check->options.is_lossy |= is_lossy;
+    check_widen_tolerance(world->check, exceeds_tolerance, is_lossy);
 }
 
 struct ending_scenario served_observe_scenario(const struct sim_world *world)
