@@ -28,7 +28,8 @@ struct sim_lease_reader {
     uint64_t failing_since_ns;
     struct lease_read *reads; /* In flight. */
     bool are_leases_emulated;
-    uint64_t alarm_until_ns; /* The end of the last corruption alarm: 0 without one, UINT64_MAX while it lasts. */
+    /* The end of the last corruption alarm: 0 without one, UINT64_MAX while it lasts. */
+    uint64_t alarm_until_ns;
 };
 
 void sim_note_emulated_lease(struct sim_world *world)
