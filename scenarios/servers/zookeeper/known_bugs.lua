@@ -280,7 +280,8 @@ return {
   },
   {
     id = "overwritten-snapshot", title = "A member overwrites its only snapshot, and loses it in a power loss",
-    symptoms = { "lease: lease ended early", "durability: acknowledged write lost", "history: not linearizable" },
+    symptoms = { "lease: lease ended early", "durability: acknowledged write lost", "history: not linearizable",
+      "store: members disagree" },
     cause = is_snapshot_overwritten,
   },
   {
