@@ -149,6 +149,11 @@ plays 0 'terms were not compared.* failed a sync' "sleep(3); local m = c:followe
     c:exec({ 'sh', '-c', 'echo x >/data/x; sync /data/x' }, { on = m }); m:crash(); m:disk { error = { sync = 0 } }"
 with_term 'wiped followers may repeat a term, also if only leaders report one' 'r.leader == m and 1 or nil'
 plays 0 'terms were not compared' "for _, m in ipairs(c:followers()) do m:crash(); m:wipe(); m:restart() end; $failover"
+given 'an unsupported call leaves a run unjudged only if its member has failed' \
+    'function d.start(m) old.start(m); return { "echo", m.id == 4 and "msgget" or nil } end'
+newcomer='local m = c:add_member(); c:await_healthy()'
+plays 0 '1 held' "$newcomer; expect(c:remove_member(m)); if m.alive then m:stop() end; sleep(2)"
+plays 3 'unsupported system call' "$newcomer; expect(false)"
 given 'the coverage counts the loss of a packet' ''
 plays 0 'never injected:.* loss,' 'sleep(1)'
 plays 0 '^faults injected: .* loss' 'sleep(1)' 'network = { loss = 0.05 },'

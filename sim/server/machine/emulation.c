@@ -294,6 +294,20 @@ static bool may_have_caused_failure(const struct server_node *node)
     return lost_ns > 0;
 }
 
+/* A member that has left its cluster is not ready either, but has not failed. */
+static bool is_wrongly_unready(const struct server_node *node)
+{
+    const struct sim_machine *machine = node->machine;
+    if (!sim_is_member(machine) || node->status.is_ready) {
+        return false;
+    }
+
+    bool has_ended_cleanly = machine->end == MEMBER_END_STOPPED || machine->end == MEMBER_END_REMOVED;
+    bool is_removed =
+        machine->world->target->removal && machine->world->target->removal(machine) == SIM_REMOVED;
+    return machine->is_alive || !has_ended_cleanly || !is_removed;
+}
+
 /* A server that went on to pass every check did not depend on the request. */
 void server_check_unsupported(struct sim_world *world)
 {
@@ -305,7 +319,7 @@ void server_check_unsupported(struct sim_world *world)
         if (!node) {
             continue;
         }
-        bool has_failed = check_first(world->check) || (sim_is_member(machine) && !node->status.is_ready);
+        bool has_failed = check_first(world->check) || is_wrongly_unready(node);
         const char *busy = linux_kernel_busy_thread(node->kernel);
         if (busy && has_failed && may_have_caused_failure(node)) {
             check_suggest_cause(world->check, machine->name, busy);
