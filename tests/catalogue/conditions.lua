@@ -141,6 +141,13 @@ case("a lookup without a countdown has one value", function()
   end
   expect(causes.lookup_without_countdown(lookup(9223372036)))
   expect(not causes.lookup_without_countdown(lookup(9)))
+
+  local function long_after(role)
+    local events = { event(1, "m1", "role", { role_name = role, leader = 0 }) }
+    return causes.lookup_without_countdown(run_of({ member = "m1", sent_at = 29, remaining = 9223372036 }, events, 30))
+  end
+  expect(long_after "candidate")
+  expect(not long_after "leader")
 end)
 
 case("a leader denies only a lease that it has missed, just after it was deposed", function()
@@ -306,6 +313,33 @@ case("a renewal leaves a checkpoint that is in flight, dropped or forgotten", fu
   expect(causes.checkpoint_forgotten(renewed_at(305, event(303, "m1", "restart"))))
   expect(not causes.checkpoint_forgotten(renewed_at(305, event(301, "m1", "restart"))))
   expect(not causes.checkpoint_forgotten(renewed_at(305, event(303, "m3", "restart"))))
+end)
+
+case("a checkpoint overtakes a renewal only while that is held", function()
+  local function matches(held_in, held_at, remaining)
+    local finding = { lease = "ab", ttl = 303, remaining = remaining, renewal_sent_at = 302, renewal_returned_at = 305 }
+    return causes.checkpoint_after_renewal(run_of(finding, {
+      log(0, "m1", "$ etcd --enable-lease-checkpoint"), leads(1, "m1", 2), confirms(2, "m1", "Grant"),
+      event(held_at, "m1", "fault", { held_in = held_in, span = 1 }),
+    }, 305))
+  end
+  expect(matches("(*lessor).Renew", 302.1, 2))
+  expect(not matches("(*lessor).Grant", 302.1, 2))
+  expect(not matches("(*lessor).Renew", 304, 2))
+  expect(not matches("(*lessor).Renew", 302.1, 400))
+end)
+
+case("a rejected write is replayed only if no later one was stored", function()
+  local function matches(crashed_at)
+    return causes.rejected_write_replayed(run_of({ member = "m1", other_member = "m1" }, {
+      event(1, "c1", "invoke", { reply = { time = 2.01, revision = 5 } }),
+      event(2.01, "c1", "return", { member = "m1", revision = 5 }), log(2, "m1", "failed to apply request: no space"),
+      log(2.01, "m1", "alarm disarmed"), event(2.02, "c1", "return", { member = "m1", revision = 6 }),
+      event(crashed_at, "m1", "crash"), event(4, "m1", "restart"),
+    }))
+  end
+  expect(matches(2.05))
+  expect(not matches(3))
 end)
 
 case("a process has cached the hash of revision 0", function()
@@ -546,12 +580,15 @@ case("a candidate is two changes behind only after a power loss has torn its log
 end)
 
 case("a removal is forgotten if a restart brings a voter back, and no member leads afterwards", function()
-  local function matches(voters, commit, elected_at)
+  local function matches(voters, commit, elected_at, leader, ...)
     return causes.forgotten_removal(run_of({}, {
-      leads(elected_at, "m1", 2), switches(3, "m1", "a"), event(5, "m1", "restart"),
-      recovers(5.1, "m1", commit, 7), switches(5.2, "m1", table.unpack(voters)),
+      leads(elected_at, leader or "m1", 2), switches(3, "m1", "a"), event(5, "m1", "crash"), event(5, "m1", "restart"),
+      recovers(5.1, "m1", commit, 7), switches(5.2, "m1", table.unpack(voters)), ...
     }))
   end
+  expect(not matches({ "a", "b" }, 6, 1, "m2"), "the leader is still in office")
+  expect(matches({ "a", "b" }, 6, 1, "m2", event(6, "m2", "crash")).since == 8)
+  expect(not matches({ "a", "b" }, 6, 1, "m1", event(6, "m1", "commit", { index = 7 })), "that voter is a new one")
   expect(matches({ "a", "b" }, 6, 1))
   expect(not matches({ "a" }, 6, 1))
   expect(not matches({ "a", "b" }, 7, 1))

@@ -354,7 +354,7 @@ local bugs = {
     id = "forced-cluster", title = "A member that joins a forced cluster lacks an acknowledged write",
     link = "https://github.com/etcd-io/etcd/pull/20055", fixed = { "3.5.22", "3.6.1" },
     symptoms = { "monotone: revision decreased" },
-    consequences = { "history: stale read", "durability: acknowledged write lost" }, cause = causes.forced_cluster,
+    scopes = CLUSTER, cause = causes.forced_cluster,
     reproductions = { "forced-cluster-diverges.lua" },
     breaks = { "majority.disaster" },
   },
@@ -431,8 +431,8 @@ local bugs = {
   {
     -- No changelog lists a fix. 3.5 saves its consistent index with every commit.
     id = "rejected-write", title = "A restart applies a write that a space alarm rejected", not_seen = { "3.5.16" },
-    symptoms = { "history: stale read" }, consequences = { "history: *", "monotone: *", "store: *" },
-    cause = causes.rejected_write_replayed, reproductions = { "rejected-write-replayed.lua" },
+    symptoms = { "history: stale read" },
+    scopes = CLUSTER, cause = causes.rejected_write_replayed, reproductions = { "rejected-write-replayed.lua" },
     detection = "45 on 3.4.23",
   },
   {

@@ -53,9 +53,13 @@ static void name_bug(lua_State *lua, struct check_finding *finding)
     finding->bug.id = check_finding_text(finding, "%s", luaL_checkstring(lua, 1));
     finding->bug.title = check_finding_text(finding, "%s", luaL_checkstring(lua, 2));
     finding->bug.fix = check_finding_text(finding, "%s", luaL_checkstring(lua, 3));
+    if (lua_istable(lua, -1)) {
+        const struct script_damage damage = script_damage_read(lua);
+        script_damage_describe(&damage, finding);
+    }
 }
 
-/* native.set_bug(id, title, fix, other ids) */
+/* native.set_bug(id, title, fix, other ids, damage or nil) */
 static int set_bug(lua_State *lua)
 {
     struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
@@ -68,7 +72,7 @@ static int set_bug(lua_State *lua)
     return 0;
 }
 
-/* native.add_match(id, title, fix), for each of the other bugs, before set_bug. */
+/* native.add_match(id, title, fix, damage or nil), for each of the other bugs, before set_bug. */
 static int add_match(lua_State *lua)
 {
     struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
@@ -96,17 +100,12 @@ static int explains(lua_State *lua)
     return 1;
 }
 
-/* native.add_damage(damage), for each one of a bug that matches. The finding shows the first that explains it. */
+/* native.add_damage(damage), for each one of a bug that matches. */
 static int add_damage(lua_State *lua)
 {
     const struct request *request = lua_touserdata(lua, lua_upvalueindex(1));
-    const struct script_damage damage = script_damage_read(lua);
-    if (!check_finding_operand(request->finding, "damaged") &&
-        script_damage_explains(&damage, request->finding)) {
-        script_damage_describe(&damage, request->finding);
-    }
     if (request->damages) {
-        script_damages_add(request->damages, damage);
+        script_damages_add(request->damages, script_damage_read(lua));
     }
     return 0;
 }

@@ -195,7 +195,7 @@ end
 ---@param bug catalogue.bug
 ---@param run table
 ---@param is_affected boolean
----@return boolean explains the bug's cause was seen, and the finding can follow from it
+---@return any explanation true if the finding follows from the bug's cause; with scopes, the damage that it is about
 ---@return catalogue.damage[]
 local function look_for_cause(bug, run, is_affected)
   if not (run.events and bug.cause) then return false, {} end
@@ -204,7 +204,7 @@ local function look_for_cause(bug, run, is_affected)
 
   local damages = damage.read(bug.cause(run), bug.scopes, function(is_good, ...) check(is_good, bug, ...) end)
   for _, one in ipairs(damages) do
-    if native.explains(one) then return true, damages end
+    if native.explains(one) then return one, damages end
   end
   return false, damages
 end
@@ -218,15 +218,16 @@ local catalogue = {}
 ---@param facts table[]
 function catalogue.identify(run, facts)
   if run.events then queries.add(run, facts) end
-  local versions, matches, all_damages, resembled = versions_of(run), {}, {}, {}
+  local versions, matches, resembled = versions_of(run), {}, {}
   for index, bug in ipairs(bugs) do
     local has_symptom, reason = any_matches(bug.symptoms), doubt(bug, versions)
     run.has_symptom = has_symptom
     local has_cause, damages = look_for_cause(bug, run, not reason)
     if has_cause and not reason then
       -- A bug that is known to have this symptom names the finding before one that only may have led to it.
-      table.insert(matches, { bug = bug, order = (bug.scopes and not has_symptom and #bugs or 0) + index })
-      table.move(damages, 1, #damages, #all_damages + 1, all_damages)
+      local order = (bug.scopes and not has_symptom and #bugs or 0) + index
+      matches[#matches + 1] = { bug = bug, damage = bug.scopes and has_cause, order = order }
+      for _, one in ipairs(damages) do native.add_damage(one) end
     elseif has_symptom or has_cause then
       local rank = (has_cause and 0 or 2) + (reason and 1 or 0)
       reason = reason or why_unmatched(bug, run, damages)
@@ -235,15 +236,16 @@ function catalogue.identify(run, facts)
   end
 
   table.sort(matches, is_earlier)
-  for i, match in ipairs(matches) do matches[i] = match.bug end
-  for _, one in ipairs(all_damages) do native.add_damage(one) end
   if #matches > 0 then
     local other_ids = {}
     for i = 2, #matches do
-      other_ids[i - 1] = matches[i].id
-      native.add_match(matches[i].id, matches[i].title, fix_text(matches[i]))
+      local other = matches[i].bug
+      other_ids[i - 1] = other.id
+      native.add_match(other.id, other.title, fix_text(other), matches[i].damage)
     end
-    return native.set_bug(matches[1].id, matches[1].title, fix_text(matches[1]), table.concat(other_ids, ", "))
+
+    local bug = matches[1].bug
+    return native.set_bug(bug.id, bug.title, fix_text(bug), table.concat(other_ids, ", "), matches[1].damage)
   end
 
   table.sort(resembled, is_earlier)

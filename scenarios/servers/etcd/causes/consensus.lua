@@ -22,7 +22,7 @@ function causes.torn_commit_index(run)
   return is_torn and start.last_index - start.commit >= 2 and damage.cluster(breach.time) or nil
 end
 
--- The member's Raft started with an uncommitted entry, and has more voters than before its restart.
+-- The member's Raft started with an entry that it has still not committed, and has more voters than before its restart.
 ---@param run table
 ---@param member string
 ---@return boolean
@@ -33,15 +33,31 @@ local function has_forgotten_removal(run, member)
   if not (start and before and now) or evidence.is_tampered(run, member, 0) then return false end
 
   local has_exited = evidence.first(run:select("stopped", nil, member), start.time) ~= nil
-  return not has_exited and start.last_index > start.commit and #now.voters == #before.voters + 1
+  local commit = last(run:select("commit", nil, member))
+  local has_caught_up = commit and commit.time >= start.time and commit.index >= start.last_index
+  return not (has_exited or has_caught_up) and start.last_index > start.commit and #now.voters == #before.voters + 1
 end
 
--- No member has led since such a restart, although an election was due.
+---@param run table
+---@param election table
+---@return number? time at which that leader lost its role
+local function end_of_term(run, election)
+  local ended = math.huge
+  for _, kind in ipairs { "role", "crash", "power off", "stopped" } do
+    local event = evidence.first(run:select(kind, nil, election.machine), election.time + 1e-9)
+    ended = math.min(ended, event and event.time or ended)
+  end
+  return ended < math.huge and ended or nil
+end
+
+-- No member leads after such a restart, although an election is overdue.
 function causes.forgotten_removal(run)
   local election = last(run:select("role", { role_name = "leader" }))
-  for _, restart in ipairs(election and run:select("restart") or {}) do
+  local vacant_since = election and end_of_term(run, election)
+  for _, restart in ipairs(vacant_since and run:select("restart") or {}) do
     if restart.time > election.time and has_forgotten_removal(run, restart.machine) then
-      return damage.cluster(restart.time + 2 * leaders.election_timeout(run, restart.machine))
+      local timeout = leaders.election_timeout(run, restart.machine)
+      return damage.cluster(math.max(restart.time, vacant_since) + 2 * timeout)
     end
   end
 end

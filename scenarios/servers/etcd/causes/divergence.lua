@@ -263,7 +263,8 @@ function causes.diverging_transaction(run)
   return damages
 end
 
--- The member rejected writes for lack of space, and showed no later write before it restarted without the alarm.
+-- The member rejected writes for lack of space, and had stored no later write when it restarted without the alarm. As
+-- above, its revisions then contradict those that clients have seen.
 function causes.rejected_write_replayed(run)
   local rejections = run:select("log", "failed to apply request.*no space")
   for _, rejection in ipairs(rejections) do
@@ -271,16 +272,26 @@ function causes.rejected_write_replayed(run)
     local restart = started(run, member)
     local clearing = last(run:select("log", "alarm disarmed", member), restart)
     if clearing and clearing.time > rejection.time and run.time - restart <= WINDOW then
-      local before, after = 0, 0
+      local before, after, death = 0, 0, 0
+      for _, kind in ipairs { "crash", "power off", "stopped" } do
+        death = math.max(death, (last(run:select(kind, nil, member), restart) or { time = 0 }).time)
+      end
+      for _, call in ipairs(run:select("invoke")) do -- A request in flight may precede the rejected one in the log.
+        local reply = call.reply
+        local may_precede = call.time <= rejection.time and reply and reply.time <= death
+        if may_precede then before = math.max(before, reply.revision) end
+      end
       for _, reply in ipairs(run:select("return")) do
-        if reply.time <= rejection.time then before = math.max(before, reply.revision) end
-        if reply.member == member and reply.time < restart - 0.1 then after = reply.revision end
+        local is_later = reply.member == member and reply.time > rejection.time and reply.time < death
+        if is_later and reply.revision > after and evidence.running_time(run, member, reply.time, death) > 0.1 then
+          after = reply.revision
+        end
       end
       local gap = evidence.revisions_behind(run.finding) or 0
       local is_ahead = run.finding.member == member and gap < 0 or run.finding.other_member == member
       if after <= before and is_ahead and math.abs(gap) <= #rejections
         and not evidence.is_tampered(run, nil, rejection.time) then
-        return true
+        return damage.cluster(restart)
       end
     end
   end
@@ -290,11 +301,12 @@ end
 -- The member joined after the forced restart, and lacks no more revisions than that discarded entries.
 function causes.forced_cluster(run)
   local finding, line = run.finding, last(run:select("log", "discarding[%d ]* uncommitted WAL entries"))
-  local joined = line and run:select("log", nil, finding.member)[1]
+  local joined = line and finding.member and run:select("log", nil, finding.member)[1]
   if not joined or joined.time <= line.time or finding.other_member ~= line.machine then return false end
   local discarded = tonumber(line.text:match "discarding (%d+)" or line.text:match 'discarded%-entries":(%d+)')
   local behind = evidence.revisions_behind(finding)
   return behind and behind <= discarded and evidence.is_first_sign(run, joined.time)
+    and damage.cluster(joined.time)
 end
 
 return causes

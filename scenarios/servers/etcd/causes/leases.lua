@@ -12,6 +12,7 @@ local causes = {}
 local CLOCK_RATE_MIN = 0.95 -- A lease may seem that much shorter on a fast clock.
 local TRANSIT = 0.001 -- A request needs about that long to arrive.
 local CHECKPOINT_AGE = 300 -- At which etcd first records a lease's remaining time.
+local CHECKPOINT_DELAY = 1.5 -- Until that record is applied, at most.
 local PENDING_REVOKES_MAX = 16
 local MISDIRECTION_MAX = 10 -- For so long, a wrong address of the leader explains a lookup.
 local RESUME_RACE = 0.5 -- The interval of the expiry scan, so only the first one after a pause counts.
@@ -322,16 +323,38 @@ local function obsolete_checkpoint(run)
   end
 end
 
+---Renew then restarts the countdown from the checkpoint's remaining time, under the same leader.
+---@param run table
+---@return boolean is_overtaken the renewal was held in Renew while the lease's first checkpoint fell due
+local function is_overtaken_by_checkpoint(run)
+  local finding, grant = run.finding, grant_of(run)
+  local ends = finding.gone_at or finding.remaining and run.time + finding.remaining + 1
+  if not (grant and ends and finding.renewal_returned_at and has_checkpoints(run)) then return false end
+
+  local checkpoint, sent = grant.reply.time + CHECKPOINT_AGE, finding.renewal_sent_at
+  if ends >= sent + finding.ttl or ends < sent + finding.ttl - CHECKPOINT_AGE - 2 then return false end
+  for _, hold in ipairs(run:holds(nil, "(*lessor).Renew")) do
+    local is_of_renewal = hold.time >= sent and hold.time <= finding.renewal_returned_at
+    if is_of_renewal and hold.time < checkpoint + CHECKPOINT_DELAY and hold.time + hold.span > checkpoint then
+      return true
+    end
+  end
+  return false
+end
+
 -- A renewal must clear the checkpoint with a proposal. It does not if the checkpoint is still in flight, and a leader
 -- drops proposals while it transfers its role, or once it has lost it.
 function causes.checkpoint_after_renewal(run)
+  if is_overtaken_by_checkpoint(run) then return true end
+
   local checkpoint, sent = obsolete_checkpoint(run), run.finding.renewal_sent_at
   if not checkpoint or sent < checkpoint - 0.1 then return false end
   local transfer = last(run:select("invoke", { request_name = "MoveLeader" }), sent)
   local returned = run.finding.renewal_returned_at
   local role = last(run:select("role", nil, last(leaders.elections(run), returned).machine), returned)
   local was_deposed = role.role_name ~= "leader" and role.time > math.max(sent, returned - 0.1)
-  return sent < checkpoint + 1.5 or was_deposed or transfer and (not transfer.reply or transfer.reply.time > sent)
+  return sent < checkpoint + CHECKPOINT_DELAY or was_deposed
+    or transfer and (not transfer.reply or transfer.reply.time > sent)
 end
 
 ---Renew tests for expiry before it may have to wait, and afterwards only whether the lease still exists. A single
@@ -393,7 +416,10 @@ function causes.lookup_without_countdown(run)
   local member = run.finding.member
   for _, time in ipairs { run.finding.sent_at, run.time } do -- A lookup waits for a leader, who may be a new one.
     local leader = leaders.followed_by(run, member, time) or member
-    if evidence.is_recent(run, last(run:select("role", nil, leader)), request_timeout(run, leader)) then return true end
+    local role = last(run:select("role", nil, leader))
+    if role and role.role_name ~= "leader" or evidence.is_recent(run, role, request_timeout(run, leader)) then
+      return true
+    end
     if is_name_misdirected(run, leader) then return true end
   end
   return false
