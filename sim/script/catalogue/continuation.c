@@ -32,11 +32,6 @@ struct harm {
     uint32_t incarnations[SIM_MEMBERS_MAX + 1]; /* Of the members, at that finding. */
 };
 
-struct findings {
-    struct check_finding **items;
-    size_t count;
-};
-
 struct script_continuation {
     struct check_continuation calls;
     const struct script_run *run;
@@ -45,8 +40,9 @@ struct script_continuation {
     const struct script_evidence *evidence;
     const struct script_bugs *bugs;
     struct script_reliance *reliance;
-    struct findings accepted;
-    struct findings subjects; /* Copies of those, and a finding for each damaged key and lease. */
+    struct check_finding **accepted;
+    size_t accepted_count;
+    struct script_damages damages; /* Those of all harms. */
     struct harm *harms;
 };
 
@@ -148,36 +144,22 @@ static uint64_t disabled_by_bug(const struct script_bugs *bugs, const struct che
 static const struct check_finding *find_origin(const struct script_continuation *continuation,
                                                const struct check_finding *finding)
 {
-    for (size_t slot = 0; slot < continuation->accepted.count; slot++) {
-        if (follows_from(continuation->world, finding, continuation->accepted.items[slot])) {
-            return continuation->accepted.items[slot];
+    for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
+        if (follows_from(continuation->world, finding, continuation->accepted[slot])) {
+            return continuation->accepted[slot];
         }
     }
     return NULL;
 }
 
-static void append(struct findings *findings, struct check_finding *take_finding)
-{
-    findings->items = sim_resize(findings->items, (findings->count + 1) * sizeof(struct check_finding *));
-    findings->items[findings->count++] = take_finding;
-}
-
 static void keep(struct script_continuation *continuation, struct check_finding *take_finding)
 {
-    append(&continuation->accepted, take_finding);
-    append(&continuation->subjects, check_finding_copy(take_finding));
+    continuation->accepted = sim_resize(continuation->accepted,
+                                        (continuation->accepted_count + 1) * sizeof(struct check_finding *));
+    continuation->accepted[continuation->accepted_count++] = take_finding;
 }
 
 /* --- damage --- */
-
-static void add_subject(struct script_continuation *continuation, const struct script_damage *damage)
-{
-    struct check_finding *subject = check_finding_new(CHECK_HISTORY, damage->since_ns, 0, "damaged");
-    check_finding_bytes(subject, "key", CHECK_OPERAND_KEY, damage->key);
-    check_finding_bytes(subject, "range_end", CHECK_OPERAND_TEXT, damage->range_end);
-    check_finding_number(subject, "lease", CHECK_OPERAND_LEASE, (int64_t)damage->lease);
-    append(&continuation->subjects, subject);
-}
 
 static void keep_harm(struct script_continuation *continuation, const struct check_finding *origin,
                       struct script_damages take_damages)
@@ -190,10 +172,7 @@ static void keep_harm(struct script_continuation *continuation, const struct che
     }
 
     for (size_t slot = 0; slot < harm->damages.count; slot++) {
-        const struct script_damage *damage = &harm->damages.items[slot];
-        if (damage->scope == SCRIPT_SCOPE_KEY || damage->scope == SCRIPT_SCOPE_LEASE) {
-            add_subject(continuation, damage);
-        }
+        script_damages_add(&continuation->damages, harm->damages.items[slot]);
     }
 }
 
@@ -325,8 +304,8 @@ static const struct check_finding *find_in_catalogue(struct script_continuation 
 /* `machine` is that of the program whose assertion has failed, or 0 for the script. */
 static bool has_relied(const struct script_continuation *continuation, sim_machine_number machine)
 {
-    const struct script_known_findings findings = {continuation->subjects.items,
-                                                   continuation->subjects.count};
+    const struct script_known_findings findings = {continuation->accepted, continuation->accepted_count,
+                                                   &continuation->damages};
     if (machine != 0) {
         return script_reliance_explains_program(continuation->reliance, machine, findings);
     }
@@ -422,11 +401,11 @@ struct script_continuation *script_continuation_new(const struct script_run *run
 /* A finding that its signature has accepted is identified only now, which is once for each signature. */
 static void add_accepted(const struct script_continuation *continuation, struct check_finding *finding)
 {
-    for (size_t slot = 0; slot < continuation->accepted.count; slot++) {
-        struct check_finding *accepted = continuation->accepted.items[slot];
+    for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
+        struct check_finding *accepted = continuation->accepted[slot];
         bool is_repeat = false;
         for (size_t earlier = 0; !accepted->bug.id && earlier < slot; earlier++) {
-            is_repeat |= check_findings_share_signature(continuation->accepted.items[earlier], accepted);
+            is_repeat |= check_findings_share_signature(continuation->accepted[earlier], accepted);
         }
         if (is_repeat) {
             continue;
@@ -463,22 +442,17 @@ void script_continuation_conclude(const struct script_continuation *continuation
     }
 }
 
-static void release(struct findings *findings)
-{
-    for (size_t slot = 0; slot < findings->count; slot++) {
-        check_finding_free(findings->items[slot]);
-    }
-    free(findings->items);
-}
-
 void script_continuation_free(struct script_continuation *continuation)
 {
     if (!continuation) {
         return;
     }
     check_set_continuation(continuation->check, NULL);
-    release(&continuation->accepted);
-    release(&continuation->subjects);
+    for (size_t slot = 0; slot < continuation->accepted_count; slot++) {
+        check_finding_free(continuation->accepted[slot]);
+    }
+    free(continuation->accepted);
+    script_damages_release(&continuation->damages);
     while (continuation->harms) {
         struct harm *first = continuation->harms;
         continuation->harms = first->next;

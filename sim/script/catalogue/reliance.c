@@ -312,16 +312,32 @@ static void add_attached_keys(struct uses *subjects, const struct uses *writes, 
     }
 }
 
-/* What the finding is about. The caller frees the items. */
-static struct uses subjects_of(const struct script_reliance *reliance, const struct check_finding *finding)
+/* The slots of the damages follow those of the findings. */
+static size_t subject_count(struct script_known_findings findings)
 {
-    bool is_of_workload = finding->checker == CHECK_ISOLATION || finding->checker == CHECK_LOG;
-    const struct use subject = {
-        .kind = is_of_workload ? USE_OPERATION : USE_KEYS,
-        .key = operand_of(finding, finding->checker == CHECK_WATCH ? "watch_key" : "key").bytes,
-        .range_end = operand_of(finding, "range_end").bytes,
-        .lease = operand_of(finding, "lease").number};
+    return findings.count + findings.damages->count;
+}
 
+static struct use subject_at(struct script_known_findings findings, size_t slot)
+{
+    if (slot >= findings.count) {
+        const struct script_damage *damage = &findings.damages->items[slot - findings.count];
+        return (
+            struct use){.key = damage->key, .range_end = damage->range_end, .lease = (int64_t)damage->lease};
+    }
+
+    const struct check_finding *finding = findings.items[slot];
+    bool is_of_workload = finding->checker == CHECK_ISOLATION || finding->checker == CHECK_LOG;
+    return (struct use){.kind = is_of_workload ? USE_OPERATION : USE_KEYS,
+                        .key =
+                            operand_of(finding, finding->checker == CHECK_WATCH ? "watch_key" : "key").bytes,
+                        .range_end = operand_of(finding, "range_end").bytes,
+                        .lease = operand_of(finding, "lease").number};
+}
+
+/* The subject, and the keys of its lease. The caller frees the items. */
+static struct uses subjects_of(const struct script_reliance *reliance, struct use subject)
+{
     struct uses subjects = {.arena = reliance->script.arena};
     add(&subjects, subject);
     add_attached_keys(&subjects, &reliance->script, subject.lease);
@@ -368,8 +384,8 @@ bool script_reliance_explains_program(struct script_reliance *reliance, sim_mach
                                       struct script_known_findings findings)
 {
     forget_comparisons(&reliance->programs);
-    for (size_t slot = 0; slot < findings.count; slot++) {
-        struct uses subjects = subjects_of(reliance, findings.items[slot]);
+    for (size_t slot = 0; slot < subject_count(findings); slot++) {
+        struct uses subjects = subjects_of(reliance, subject_at(findings, slot));
         compare_program(reliance, machine, &subjects);
         free(subjects.items);
     }
@@ -388,9 +404,9 @@ static void follow_attachment(struct uses *subjects, const struct use *use)
     }
 }
 
-static void compare_slice(struct script_reliance *reliance, const struct check_finding *finding)
+static void compare_slice(struct script_reliance *reliance, struct use subject)
 {
-    struct uses subjects = subjects_of(reliance, finding);
+    struct uses subjects = subjects_of(reliance, subject);
     for (size_t i = 0; i < reliance->script.count; i++) {
         struct use *use = &reliance->script.items[i];
         follow_attachment(&subjects, use);
@@ -407,8 +423,8 @@ bool script_reliance_explains(struct script_reliance *reliance, struct script_kn
 {
     forget_comparisons(&reliance->script);
     forget_comparisons(&reliance->programs);
-    for (size_t slot = 0; slot < findings.count; slot++) {
-        compare_slice(reliance, findings.items[slot]);
+    for (size_t slot = 0; slot < subject_count(findings); slot++) {
+        compare_slice(reliance, subject_at(findings, slot));
     }
 
     bool has_use = false;

@@ -3,6 +3,7 @@
 #ifndef SIM_SCRIPT_CATALOGUE_RELIANCE_H
 #define SIM_SCRIPT_CATALOGUE_RELIANCE_H
 
+#include "sim/script/catalogue/damage.h"
 #include "sim/script/catalogue/slicing/slice.h"
 
 /* Nothing is recorded unless the run has one of these. Tracing Lua is slow, but without it no failure of the script
@@ -33,10 +34,11 @@ void script_reliance_program_failed(lua_State *lua, sim_machine_number machine);
 /* It has been reported. NULL is ignored. */
 void script_reliance_forget_failure(struct script_reliance *reliance);
 
-/* The findings that --known has accepted. */
+/* The findings that --known has accepted, and what their bugs have damaged. */
 struct script_known_findings {
     struct check_finding *const *items;
     size_t count;
+    const struct script_damages *damages;
 };
 
 /* Whether that failure depends on some request, and each of those concerns the watch, lease or key of a finding. */
