@@ -6,3 +6,6 @@ faultline_test_script(catalogue_unrelated "server;unsanitized" catalogue/unrelat
 faultline_test_script(catalogue_track "server;unsanitized" catalogue/track.sh $<TARGET_FILE:faultline>)
 faultline_test_script(catalogue_table "server;unsanitized" catalogue/table.sh $<TARGET_FILE:faultline>)
 faultline_test_script(catalogue_fuzzer "server;unsanitized" catalogue/fuzzer.sh $<TARGET_FILE:faultline>)
+faultline_test_script(catalogue_scopes "server;unsanitized" catalogue/scopes.sh $<TARGET_FILE:faultline>)
+faultline_test_script(catalogue_variants "server;unsanitized" catalogue/variants.sh $<TARGET_FILE:faultline>)
+faultline_test_script(catalogue_fixed "server;unsanitized" catalogue/fixed.sh $<TARGET_FILE:faultline>)
