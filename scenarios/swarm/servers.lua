@@ -100,10 +100,12 @@ local planned = is_planned and first_pass.options(boot, is_plain) or {}
 if boot == "P" then planned = path_seeds.draw_options() end
 if has_paths then planned.election = 1 end
 
+-- The boots of a first pass all have the same turn, so even draws would give them the same values.
 ---@type fun(name: string, values: any[]): any
 local function option(name, values)
-  if planned[name] == nil then return evenly(name, values) end
-  return param(name, planned[name])
+  if planned[name] ~= nil then return param(name, planned[name]) end
+  if is_planned then return param(name, choose(values)) end
+  return evenly(name, values)
 end
 
 local election = option("election", { 0.5, 1 })

@@ -69,7 +69,7 @@ declare_param("lasting_holds", {})
 ---@param chosen string[]
 ---@param may_hold? boolean a quarter of such seeds delay goroutines throughout
 function schedule.run(swarm, chosen, may_hold)
-  local has_holds = may_hold and choose_evenly("lasting holds", { false, false, false, true })
+  local has_holds = may_hold and random(4) == 1
   if #chosen > 0 and param("lasting_holds", has_holds or false) then interleavings.hold_throughout(swarm.c) end
   for _, name in ipairs(chosen) do
     local is_reached, sequence = sequences.run(swarm, name), sequences.all[name]

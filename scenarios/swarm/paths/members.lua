@@ -76,6 +76,10 @@ function members.promote(on, m)
     end
   end
   eventually(is_promoted, { within = state.PATIENCE + 30 * E, every = E / 2 })
+
+  local cli = on:new_client(m) -- The member learns of its promotion a moment later.
+  eventually(function() return cli:get("alarm") ~= false end, { within = state.PATIENCE + 30 * E, every = E / 10 })
+  on.clients[m] = cli
   table.insert(on.voters, m)
 end
 
@@ -170,7 +174,7 @@ end
 ---@param on swarm.path_state
 local function try_bare_quorum(on)
   local others = setup.others(on.voters, on.via)
-  if #others == 0 or #others % 2 == 1 or api.has_flag(on.c, "strict-reconfig-check") then return end
+  if #others == 0 or #others % 2 == 1 or on.lacks_voters or api.has_flag(on.c, "strict-reconfig-check") then return end
 
   local spare = { table.unpack(others, 1, #others // 2) }
   for _, m in ipairs(spare) do m:crash() end

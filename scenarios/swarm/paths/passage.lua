@@ -37,6 +37,21 @@ local function each_kind(on, step, via)
   end
 end
 
+-- A member that has just been removed may still run, so the leader's list decides.
+---@param on swarm.path_state
+local function find_voters(on)
+  local c, listed_count, is_voter = on.c, 0, {}
+  for _, listed in ipairs(on:must("a request for its members", on:reach(c:await_leader()), "members")) do
+    is_voter[listed.id] = not listed.learner
+    if not listed.learner then listed_count = listed_count + 1 end
+  end
+
+  for _, m in ipairs(c:members()) do
+    if m.alive and is_voter[m.member_id] then table.insert(on.voters, m) end
+  end
+  on.lacks_voters = #on.voters < listed_count
+end
+
 ---@class swarm.passage_options
 ---@field kinds? string[] default: all
 ---@field voters? faultline.member[] default: those that run
@@ -50,7 +65,8 @@ end
 ---@param options swarm.passage_options
 ---@return swarm.path_state
 function passage.make(swarm, options)
-  local on = state.new(swarm, options.voters or setup.voters(swarm.c))
+  local on = state.new(swarm, options.voters or {})
+  if not options.voters then find_voters(on) end
   on.owns_cluster, on.is_calm, on.keeper = options.owns_cluster, options.is_calm, options.keeper
   for _, name in ipairs(kinds.ORDER) do
     if setup.has(options.kinds or kinds.ORDER, name) and kinds.all[name].applies(on) then
@@ -187,11 +203,11 @@ local function set_condition(on, name)
 end
 
 ---@param on swarm.path_state
----@param place integer
+---@param deck string
 ---@return string
-local function draw_path(on, place)
+local function draw_path(on, deck)
   local order = shuffle(names.keys(paths.all))
-  for _, name in ipairs { choose_evenly("path " .. place, names.keys(paths.all)), table.unpack(order) } do
+  for _, name in ipairs { choose_evenly(deck, names.keys(paths.all)), table.unpack(order) } do
     if passage.can_take(on, name) then return name end
   end
   error("a restart suits every cluster")
@@ -202,9 +218,10 @@ end
 ---@param drawn string paths with commas, in which `any` stands for one that suits the cluster at that time
 ---@param combines boolean the seed may have a condition, wait for the timers, and meet a new leader
 function passage.run(on, drawn, combines)
-  local condition = choose_evenly("condition", names.keys(conditions, "none"))
+  -- The seeds of a first pass all have the same turn, so each needs decks of its own.
+  local condition = choose_evenly("condition of " .. drawn, names.keys(conditions, "none"))
   set_condition(on, param("condition", combines and condition or "none"))
-  local waits = param("timer", combines and choose_evenly("timer", { true, false, false }))
+  local waits = param("timer", combines and choose_evenly("timer of " .. drawn, { true, false, false }))
   on.may_grow = combines
 
   local is_given, taken = declare_param("path", {}), 0
@@ -215,7 +232,7 @@ function passage.run(on, drawn, combines)
 
     if taken > 0 and waits then passage.wait_for_timers(on) end
     taken = taken + 1
-    passage.take(on, name ~= "any" and can_take and name or draw_path(on, taken))
+    passage.take(on, name ~= "any" and can_take and name or draw_path(on, ("path %d of %s"):format(taken, drawn)))
   end
   passage.finish(on)
 end

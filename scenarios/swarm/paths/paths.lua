@@ -77,9 +77,11 @@ function paths.takes_snapshots(swarm) return swarm.world.cluster.snapshot_entrie
 
 -- A deletion of nothing fills the log, also during an alarm.
 ---@param on swarm.path_state
-function paths.fill_log(on)
+---@param cli? faultline.client default: one of the leader
+function paths.fill_log(on, cli)
   if not paths.takes_snapshots(on.swarm) then return end
-  local cli, count = on:reach(on:leader()), on.swarm.world.cluster.snapshot_entries + 5
+  cli = cli or on:reach(on:leader())
+  local count = on.swarm.world.cluster.snapshot_entries + 5
   for _ = 1, 3 do
     if api.batch(cli, count, function() return "delete", "absent" end) then return end
     sleep(E)
@@ -106,8 +108,10 @@ end
 ---@param kills? "crash"|"power_off"
 ---@return boolean? has_saved
 local function take_snapshot(on, kills)
+  on:reach(on.m)
+  local cli = on:reach(on:leader())
   local seen = witness(on.m, "saved", kills)
-  paths.fill_log(on)
+  paths.fill_log(on, cli)
   return await(seen)
 end
 

@@ -25,6 +25,7 @@ local PATIENCE = 30*s
 ---@field may_grow? boolean any absence may have such a change
 ---@field is_new_member? boolean the path has put the member into a new cluster, or replaced it
 ---@field follows? boolean the member must not lead again before its state is used
+---@field lacks_voters? boolean the cluster has further voters, which do not run
 ---@field has_gateway boolean
 ---@field owns_cluster? boolean nothing else runs in this seed, so real members may come and go
 ---@field is_calm? boolean no machine is slow and no election is provoked, so deadlines may be tight
