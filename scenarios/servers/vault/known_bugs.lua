@@ -1,1 +1,0 @@
-../hashicorp/known_bugs.lua
