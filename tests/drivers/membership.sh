@@ -127,6 +127,11 @@ flaws() {
         gives 1 '^\(history\|progress\|assertion\|durability\): ' fuzz --server driver.lua --server-args="--flaw=$flaw" \
             --seeds 10 --filter 'membership of' --fail-fast --jobs 1
     done
+
+    test_case "the scenario for snapshots passes the members through one"
+    set -- fuzz --server driver.lua --param recovery=compaction --seeds 11..11 --jobs 1 -v
+    gives 0 '1 run: a member missed a new voter' "$@"
+    gives 1 '^progress: ' "$@" --server-args=--flaw=snapshot-omits-members
 }
 
 sound() {

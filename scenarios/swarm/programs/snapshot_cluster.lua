@@ -82,7 +82,7 @@ function cluster:require_read(members)
   local leader = self.quorums.leader
   if self.is_stuck or not leader.alive or self.quorums:send(leader, "get", "changed"):await() ~= false then return end
 
-  if self.has_spare then
+  if self.has_spare or #self.c == 1 and offers("failover") and not offers("native") then
     local options = { read = "changed", idle = true, context = "no further write was sent" }
     self.is_stuck = not self.c:turn(members, options)
   else
