@@ -104,6 +104,19 @@ end }
 LUA
 gives 1 '2 seeds, 1 violated' run declare.lua
 has 'seed 2$'
+test_case "no failure is planted in a run that widens its tolerance"
+cat >plant.lua <<'LUA'
+scenario "a put and a get" { seeds = 1, run = function(c)
+  local cli = c:client()
+  expect(cli:put("k", "v"))
+  cli:get("k")
+  if param("widens", false) then c:declare { tolerance = "lossy" } end
+end }
+LUA
+gives 0 'lost-write: 1 planted' run plant.lua --checks +client --plant lost-write
+gives 3 'lost-write: 0 planted' run plant.lua --checks +client --plant lost-write --param widens=true
+
+test_case "an unknown tolerance is refused"
 runs 2 'tolerance: found "some"' 'c:declare { tolerance = "some" }'
 
 test_case "the built-in core takes every path that needs no gateway, under every condition"

@@ -38,6 +38,11 @@ void plant_begin(struct plant *plant, struct sim_world *world)
     memset(&plant->now, 0, sizeof plant->now);
 }
 
+void plant_waive(struct plant *plant)
+{
+    plant->now.is_waived = true;
+}
+
 static bool is_usable(const struct plant *plant, enum plant_kind kind, uint32_t place)
 {
     return kind != PLANT_LOST_EVENT || !plant->is_unobservable[place];
@@ -62,7 +67,7 @@ bool plant_choose(struct plant *plant, uint64_t entropy)
             kinds[kind_count++] = kind;
         }
     }
-    if (kind_count == 0) {
+    if (kind_count == 0 || plant->now.is_waived) {
         return false;
     }
     plant->has_chosen = true;

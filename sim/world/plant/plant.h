@@ -45,5 +45,7 @@ void plant_forget(struct plant *plant);
 /* The machine's process is about to run, and nothing has asked it to end. Returns the line with which it is
  * to exit now, or NULL. */
 const char *plant_exit_line(struct plant *plant, const struct sim_machine *machine);
+/* The script has widened its tolerance, which could excuse a failure at any place. The run then offers none. */
+void plant_waive(struct plant *plant);
 
 #endif

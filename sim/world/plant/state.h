@@ -56,6 +56,7 @@ struct plant_attempt {
     uint64_t next_exit_ns[SIM_NUMBER_MAX + 1];
 
     bool is_planted;
+    bool is_waived; /* See plant_waive. */
     struct plant_record record;
     const struct plant_put *lost_put;
     struct kv_record instead; /* Of the lost put; without a key, the key is absent. */

@@ -2,6 +2,7 @@
 #include "sim/world/ending/evidence/intent.h"
 
 #include "sim/world/ending/evidence/state.h"
+#include "sim/world/plant/plant.h"
 #include "sim/world/steps/steps.h"
 
 #include <assert.h>
@@ -32,6 +33,9 @@ void sim_intent_widen(struct sim_world *world, uint32_t intents, bool exceeds_to
     world->options.tolerance_exceeded |= exceeds_tolerance;
     world->options.tolerance_lossy |= is_lossy;
     check_widen_tolerance(world->check, exceeds_tolerance, is_lossy);
+    if (world->plant && (exceeds_tolerance || is_lossy)) {
+        plant_waive(world->plant);
+    }
 }
 
 struct ending_scenario served_observe_scenario(const struct sim_world *world)
