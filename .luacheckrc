@@ -17,7 +17,7 @@ std = {
 }
 max_line_length = 120
 -- All but the first are wrong on purpose.
-exclude_files = { "**/faultline.d.lua", "**/doubtful.lua", "tests/verdicts/strict/cases/**" }
+exclude_files = { "**/faultline.d.lua", "**/doubtful.lua", "tests/script/strict/cases/**" }
 unused_args = false
 -- Drivers have their own globals: scenarios/manual/driver-reference.md.
 files["**/*driver.lua"] = {

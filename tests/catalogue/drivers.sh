@@ -4,8 +4,8 @@
 set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../server/common.sh"
-"$2" -O0 -o kv "$here/../verdicts/kv.c"
-cp "$here/../verdicts/kv_driver.lua" .
+"$2" -O0 -o kv "$here/../ending/kv.c"
+cp "$here/../ending/kv_driver.lua" .
 
 # version VERSION: the driver d.lua reports it.
 version() {

@@ -8,7 +8,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 ln -s "$root/scenarios" .
 
 # shellcheck disable=SC2016 # The inner shell expands it.
-on_terminal() { python3 "$root/tests/authors/terminal.py" 80 sh -c '"$@" 2>&1' sh "$faultline" help "$@"; }
+on_terminal() { python3 "$root/tests/script/bindings/terminal.py" 80 sh -c '"$@" 2>&1' sh "$faultline" help "$@"; }
 
 test_case "each section that a message names has the page's own words, and no others"
 python3 - "$faultline" "$root" <<'END' >out || fail "a section differs"
@@ -17,7 +17,7 @@ program, root = sys.argv[1:]
 page = open(f"{root}/scenarios/manual/verdicts.md", encoding="utf-8").read()
 headings = list(re.finditer(r"^(##+) (.*)", page, re.M))
 topics = ["verdicts#" + re.sub(r"[^a-z0-9 _-]", "", heading[2].lower()).replace(" ", "-") for heading in headings]
-output = subprocess.check_output([sys.executable, f"{root}/tests/authors/terminal.py", "100", "sh", "-ec", 'for topic; do "$0" help "$topic"; done', program, *topics])
+output = subprocess.check_output([sys.executable, f"{root}/tests/script/bindings/terminal.py", "100", "sh", "-ec", 'for topic; do "$0" help "$topic"; done', program, *topics])
 printed = re.split(r"^the whole page: .*\n", output.decode(), flags=re.M)[:-1]
 assert len(printed) == len(headings) > 20
 for heading, text in zip(headings, printed):

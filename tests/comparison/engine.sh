@@ -7,10 +7,10 @@ set -eu
 export XDG_CACHE_HOME="$work/cache"
 
 mkdir base new
-"$2" -O0 -o base/kv "$root/tests/verdicts/kv.c"
-sed 's/%79s %79s"/%79s %7s"/' "$root/tests/verdicts/kv.c" >short.c
+"$2" -O0 -o base/kv "$root/tests/ending/kv.c"
+sed 's/%79s %79s"/%79s %7s"/' "$root/tests/ending/kv.c" >short.c
 "$2" -O0 -o new/kv short.c
-cp "$root/tests/verdicts/kv_driver.lua" base/kv .
+cp "$root/tests/ending/kv_driver.lua" base/kv .
 # Without `history`, no checker notices the change.
 echo 'local d = require "kv_driver"; d.guarantees = { "progress" }; return d' >d.lua
 

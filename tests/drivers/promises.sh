@@ -79,7 +79,7 @@ test_case "a member exits"
 plays 1 '^[a-z]*: .*exited unexpectedly' 'd.programs[2] = "sleep"; function d.start(m) return m.id == 2 and { "sleep", "1" } or { "echo" } end' 'sleep(3)'
 
 test_case "each checker that the page promises for servers has a flaw here, or where this list says"
-printf '%s\n' survival assertion expect >>tripped # Above, in verdicts/exits, and in every failing test.
+printf '%s\n' survival assertion expect >>tripped # Above, in server/exits, and in every failing test.
 echo persisted >>tripped                          # findings/runs/servers.sh
 # shellcheck disable=SC2016 # The backticks are the page's.
 sed -n 's/^- \*\*`\([a-z-]*\)`\*\* (\([^)]*\(servers\|driver\).*\)/\1/p' "$root/scenarios/manual/checkers.md" | sort -u >promised

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Starts from the snapshot of tests/size/save.lua.
+-- Starts from the snapshot of tests/sim/data/save.lua.
 scenario "a private value is read" {
   seeds = 1, cluster = { members = 1 }, data = "snapshot.db",
   run = function(c)

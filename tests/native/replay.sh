@@ -23,7 +23,7 @@ test_case 'a failure that needs the simulation'
 on_native_etcd 3 '^not confirmed: the scenario does not apply' replay cases.lua --scenario 'fails after a clock jump' --seed 1
 
 test_case 'the values of a snapshot stay hidden in a recording'
-on_etcd 0 held replay "$root/tests/size/save.lua" --seed 1 --disks disks
+on_etcd 0 held replay "$root/tests/sim/data/save.lua" --seed 1 --disks disks
 cp "$(find disks -name snapshot.db)" .
 on_native_etcd 1 'get "key1" .*<private>' run private.lua --html private.html
 lacks SECRET

@@ -128,6 +128,6 @@ meets() {
 }
 meets scenarios/servers/claims/stalls.lua cluster_stalls
 meets sim/script/syntax/parser.c script_syntax_fuzz
-meets tests/verdicts/recovery/drivers.sh verdicts_recovery
+meets tests/ending/recovery/drivers.sh verdicts_recovery
 
 finish

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_test(server . SOURCES rules/test_observed.c test_http.c test_tls.c NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
+faultline_test(server . SOURCES exits/test_crash.c rules/test_observed.c sdk/test_lenient_json.c test_http.c test_tls.c
+    NEEDS faultline_server PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON)
 faultline_test_script(server_replay "server" server/replay.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_digests "server;unsanitized" server/digests.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 add_test(NAME server_image_archives COMMAND ${limited} 3600 python3 ${CMAKE_CURRENT_SOURCE_DIR}/server/image_archives.py
@@ -30,3 +31,12 @@ faultline_test_script(server_processes "server" server/processes/members.sh $<TA
 faultline_test_script(server_processes_etcd "server;unsanitized" server/processes/etcd.sh $<TARGET_FILE:faultline>)
 faultline_test_script(server_syncs "server" server/rules/syncs.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 faultline_test_script(server_raft_law "server" server/raft/law.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_exit_table "server" server/exits/table.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_exit_matrix "server;unsanitized" server/exits/matrix.sh $<TARGET_FILE:faultline>
+    ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_exit_messages "server" server/exits/messages.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_assertions "server" server/sdk/assertions.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(verdicts_removal "server;unsanitized" server/exits/removal.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_damage "server;unsanitized" server/exits/damage.sh $<TARGET_FILE:faultline>)
+faultline_test_script(verdicts_restore "server;unsanitized" server/exits/restore.sh $<TARGET_FILE:faultline>
+    ${CMAKE_C_COMPILER})

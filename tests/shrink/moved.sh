@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # moved.sh PROGRAM CC: after a threshold or a timeout has moved, a shrunk test still fails, or is not judged.
 set -eu
-# shellcheck source=tests/gates/common.sh
-. "$(dirname "$0")/../gates/common.sh"
+# shellcheck source=tests/campaign/verdicts/common.sh
+. "$(dirname "$0")/../campaign/verdicts/common.sh"
 
 # shrink_flaw OPTION…: writes test.lua.
 shrink_flaw() {

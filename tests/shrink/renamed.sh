@@ -3,8 +3,8 @@
 # renamed.sh PROGRAM COMPILER: however its assertion is written, a shrunk test fails on the flawed build and holds on the sound
 # one. On a flawed build with another name for a file or a line, it never holds.
 set -eu
-# shellcheck source=tests/gates/common.sh
-. "$(dirname "$0")/../gates/common.sh"
+# shellcheck source=tests/campaign/verdicts/common.sh
+. "$(dirname "$0")/../campaign/verdicts/common.sh"
 build() { "$compiler" "$here/cases/counter.c" -o "$@"; }
 build flawed -DIN_PLACE=2
 build sound

@@ -6,7 +6,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
 . "$here/../helpers.sh"
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
-cp "$here"/cases/* "$here/../turns/raft.py" .
+cp "$here"/cases/* "$here/../swarm/programs/raft.py" .
 
 test_case "a lack of progress has the repeated line once, and the last exchange"
 mkdir unreadable

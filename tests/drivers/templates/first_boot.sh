@@ -6,7 +6,7 @@ set -eu
 . "$(dirname "$0")/common.sh"
 # shellcheck source=tests/server/raft/common.sh
 . "$root/tests/server/raft/common.sh"
-cp "$root/tests/turns/raft.py" .
+cp "$root/tests/swarm/programs/raft.py" .
 
 test_case "a server that stops serving is a finding, with the request that stopped it"
 short './raft.py {name} <all,{name}> strict_delete' ':7000 SET {key} {value}' ':7000 GET {key}' \

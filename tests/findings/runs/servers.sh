@@ -139,9 +139,9 @@ pair 'the cluster did not recover' exhausts 'sleep 1d' 'sleep 1' 1 history
 pair 'a member did not recover' exhausts 'exit 0' 'sleep 1' 3 progress
 
 mkdir base new
-build base/kv verdicts/kv.c
-sed 's/%79s %79s"/%79s %7s"/' "$root/tests/verdicts/kv.c" | "$compiler" -o new/kv -x c - # It keeps 7 bytes of a value.
-cp "$root/tests/verdicts/kv_driver.lua" base/kv .
+build base/kv ending/kv.c
+sed 's/%79s %79s"/%79s %7s"/' "$root/tests/ending/kv.c" | "$compiler" -o new/kv -x c - # It keeps 7 bytes of a value.
+cp "$root/tests/ending/kv_driver.lua" base/kv .
 compares() {
     echo 'local d = require "kv_driver"; d.guarantees = { "progress" }; return d' >d.lua
     replay "$write; client:put('k', '$1'); observe('get', 'k', (client:get('k')))" '' \
@@ -154,7 +154,7 @@ pair 'the builds differ' compares 12345678 1234567
 first_boot() { "$faultline" replay servers/first-boot.lua --seed 1 --server "$2" --server-args "$1"; }
 
 # With --fail-puts, this build still accepts its first put.
-sed 's/has("--fail-puts")/& \&\& open(".used", O_CREAT | O_EXCL, 0600) < 0/' "$root/tests/verdicts/kv.c" | "$compiler" -o kv -x c -
+sed 's/has("--fail-puts")/& \&\& open(".used", O_CREAT | O_EXCL, 0600) < 0/' "$root/tests/ending/kv.c" | "$compiler" -o kv -x c -
 echo "return { $alone start = './kv', put = ':7000 PUT {key} {value}', get = ':7000 GET {key}' }" >d.lua
 pair 'stopped serving in the first boot' first_boot --fail-puts --sound d.lua
 

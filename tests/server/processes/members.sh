@@ -5,7 +5,7 @@
 set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../common.sh"
-"$2" -O0 -o kv "$root/tests/verdicts/kv.c"
+"$2" -O0 -o kv "$root/tests/ending/kv.c"
 cat >ticker <<'END'
 #!/bin/sh
 trap 'echo reloaded' HUP
@@ -18,7 +18,7 @@ while :; do
 done
 END
 chmod +x ticker
-cp "$root/tests/verdicts/kv_driver.lua" .
+cp "$root/tests/ending/kv_driver.lua" .
 cat >d.lua <<'END'
 local d = require "kv_driver"
 d.programs = { "./kv", "./ticker", "sh", "sleep", "rm" }

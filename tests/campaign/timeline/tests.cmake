@@ -1,0 +1,10 @@
+# SPDX-License-Identifier: Apache-2.0
+faultline_test_script(results_unjudged "server" campaign/timeline/unjudged.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_kept "server" reports/kept.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_hashes "server" server/hashes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_timelines "server" campaign/timeline/timelines.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_etcd "server;unsanitized" campaign/timeline/etcd.sh $<TARGET_FILE:faultline>)
+faultline_test_script(results_signatures "server" campaign/timeline/signatures.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_outputs "campaign" commands/outputs.sh $<TARGET_FILE:faultline>)
+faultline_test_script(results_causes "server" campaign/timeline/causes.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
+faultline_test_script(results_last "server" commands/last.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

@@ -1,0 +1,17 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh
+# shellcheck source=tests/server/common.sh
+. "$(dirname "$0")/../../server/common.sh"
+
+# verdict STATUS PATTERN SCENARIO [ARGUMENT…]: a scenario of the Lua file that is named like the test.
+verdict() {
+    want=$1 text=$2 name=$3
+    shift 3
+    on_etcd "$want" "$text" run "$here/$(basename "$0" .sh).lua" --scenario "$name" --jobs 1 "$@"
+}
+
+# strict SCENARIO [ARGUMENT…]: it holds, and no checker was exempted.
+strict() {
+    verdict 0 '1 held' "$@"
+    ! grep -q 'exempted' out || fail "$1: $(grep exempted out)"
+}

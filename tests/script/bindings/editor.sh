@@ -1,0 +1,20 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# editor.sh PROGRAM: lua-language-server has no warning on what init writes, and still finds a guessed name.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/helpers.sh
+. "$here/../../helpers.sh"
+command -v lua-language-server >/dev/null || skip "needs lua-language-server, which conda-forge has"
+
+gives 0 '' init project
+gives 0 '' init project/failures --example failures
+gives 0 '' init server --server etcd
+cp server/scenarios/first.lua project/server.lua
+cp "$here"/../../../scenarios/research/counterexamples/*.lua project
+set -- lua-language-server --check=project --logpath="$work/log" --metapath="$work/meta"
+command_gives 0 'no problems found' "$@"
+
+echo 'scenario "guess" { run = function(c) c:await_leader():kill() end }' >project/guess.lua
+command_gives 1 'Undefined field .kill' "$@"
+finish
