@@ -45,7 +45,8 @@ struct init {
     struct campaign_plan_options cluster; /* Only the files of --cluster. */
     bool is_maelstrom;                    /* `server` is then a driver that init writes. */
     bool has_job;
-    bool keeps_files; /* Existing files stay, and the others are written. Otherwise only an example's identical files do. */
+    /* Existing files stay, and the others are written. Without this, only an example's identical files may exist. */
+    bool keeps_files;
     struct cmd_example_files files; /* To write. */
     size_t essential_count;         /* The first files are the example itself. The others serve an editor. */
 };
@@ -283,10 +284,12 @@ static bool write_files(const struct init *init)
             return false;
         }
         bool is_essential = (size_t)(file - init->files.items) < init->essential_count;
-        bool may_stay = init->keeps_files || (init->example && (!is_essential || is_identical(init->folder, file)));
+        bool example_accepts = init->example && (!is_essential || is_identical(init->folder, file));
+        bool may_stay = init->keeps_files || example_accepts;
         if (exists(init->folder, file->path) && !may_stay) {
             fprintf(stderr,
-                    "faultline init: %s/%s already exists; nothing was written. Move it away, or name another folder\n",
+                    "faultline init: %s/%s already exists; nothing was written. Move it away, or name "
+                    "another folder\n",
                     init->folder, file->path);
             return false;
         }

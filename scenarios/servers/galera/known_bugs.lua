@@ -113,7 +113,8 @@ end
 
 return {
   {
-    id = "reversed-history", title = "A member aborts, by design, if a restored primary component lacks its last writes",
+    id = "reversed-history",
+    title = "A member aborts, by design, if a restored primary component lacks its last writes",
     symptoms = { "assertion: *GCS core destructor failed*" },
     cause = is_ahead_of_primary,
   },

@@ -2,7 +2,8 @@
 
 local PAGE_BYTES = 16384
 local DOUBLEWRITE = { first = 64, last = 191 } -- These pages of ibdata1 are only copies.
-local DICTIONARY = { first = 8, last = 12 } -- These pages of ibdata1 are the roots of the lists of tables, columns and indexes.
+-- These pages of ibdata1 are the roots of the lists of tables, columns and indexes.
+local DICTIONARY = { first = 8, last = 12 }
 local WRITE_BACK = 60 -- Seconds after which the kernel has made a write durable.
 local SYNC_TIME = 0.1 -- Ample for one sync of a disk that is not stalled.
 

@@ -122,6 +122,7 @@ static void give_up_on_tasks(const struct script_run *run, const char *why, stru
 {
     assert(script_tasks_outlive_run(run));
     const struct script_task *task = run->tasks;
+    assert(task != NULL);
     while (task->next && (task->is_background || task->is_supervisor)) {
         task = task->next;
     }
