@@ -33,7 +33,8 @@ local function follows_checkpoint(run, loss)
   return false
 end
 
----The last power loss took back a whole page of ibdata1, which thus has a valid checksum, although a checkpoint had passed it.
+---The last power loss took back a whole page of ibdata1, which thus has a valid checksum, although a checkpoint
+---had passed it.
 ---@param run table
 ---@param is_wanted fun(page: integer): boolean
 ---@return boolean
@@ -41,7 +42,8 @@ local function has_stale_page(run, is_wanted)
   local member = run.finding.member
   local outage = table.remove(run:select("power off", nil, member))
   for _, loss in ipairs(outage and run:select("disk lost", "/ibdata1 ", member) or {}) do
-    if loss.time == outage.time and is_wanted(loss.offset // PAGE_BYTES) and follows_checkpoint(run, loss) then return true end
+    local is_candidate = loss.time == outage.time and is_wanted(loss.offset // PAGE_BYTES)
+    if is_candidate and follows_checkpoint(run, loss) then return true end
   end
   return false
 end
@@ -51,7 +53,8 @@ end
 ---@return boolean
 local function is_undo_log_stale(run)
   local failure = run:select("log", "Failing assertion: tail%.trx_no <= last_trx_no", run.finding.member)[1]
-  return failure ~= nil and has_stale_page(run, function(page) return page < DOUBLEWRITE.first or page > DOUBLEWRITE.last end)
+  return failure ~= nil
+    and has_stale_page(run, function(page) return page < DOUBLEWRITE.first or page > DOUBLEWRITE.last end)
 end
 
 ---InnoDB no longer knows a table.
@@ -59,7 +62,8 @@ end
 ---@return boolean
 local function is_dictionary_stale(run)
   local failure = run:select("log", "1932 Table '[^']*' doesn't exist in engine")[1]
-  return failure ~= nil and has_stale_page(run, function(page) return page >= DICTIONARY.first and page <= DICTIONARY.last end)
+  return failure ~= nil
+    and has_stale_page(run, function(page) return page >= DICTIONARY.first and page <= DICTIONARY.last end)
 end
 
 ---A power loss tore the very page that InnoDB cannot read, although a checkpoint had passed it.
