@@ -262,6 +262,33 @@ Test(check_calm, a_snapshot_answers_nobody)
     rig_release(&rig);
 }
 
+/* Client 9's request is pending on m1 when `member` installs a snapshot. Then `count` calls of `client` time out. */
+static enum check_judge time_out_after_snapshot(uint32_t member, uint32_t client, uint32_t count)
+{
+    struct rig rig;
+    begin(&rig);
+    be_calm(&rig, 5);
+    uint64_t since_ns = rig.now;
+    ask(&rig, 2);
+    check_snapshot(rig.check, rig.now, member, 0, 0, 0, true);
+    for (uint32_t call = 0; call < count; call++) {
+        check_unserved(rig.check, rig.now, client, &(struct wire_request){.kind = WIRE_KV}, BASE_TIMEOUT,
+                       since_ns);
+    }
+
+    enum check_judge verdict = rig_verdict(&rig);
+    rig_release(&rig);
+    return verdict;
+}
+
+Test(check_calm, a_snapshot_explains_one_timeout_of_each_request_that_it_overtook)
+{
+    cr_assert_eq(time_out_after_snapshot(1, 9, 1), CHECK_COUNT);
+    cr_assert_eq(time_out_after_snapshot(1, 9, 2), CHECK_PROMPT);
+    cr_assert_eq(time_out_after_snapshot(1, 10, 1), CHECK_PROMPT);
+    cr_assert_eq(time_out_after_snapshot(2, 9, 1), CHECK_PROMPT);
+}
+
 Test(check_calm, what_is_committed_is_applied_everywhere_soon)
 {
     struct rig rig;

@@ -702,6 +702,8 @@ void check_leases_detached_key_gone(struct check_clients *clients, const struct 
 /* watches.c */
 struct check_final_reader;
 void check_watches_sent(struct check_clients *clients, const struct seen_request *request);
+/* A learner serves no watch, so the watch has no connection until its client asks another member. */
+void check_watches_refused_by_learner(struct check_clients *clients, const struct seen_request *request);
 void check_watches_replied(struct check_clients *clients, struct seen_cluster *cluster,
                            const struct seen_request *request, const struct wire_response *response);
 /* A member has canceled the watch that this request created, and gave no reason. */

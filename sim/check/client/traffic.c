@@ -322,6 +322,9 @@ static void on_reply(struct check_clients *clients, struct seen_request *request
             clients->final_refusers |= request->message->request.op.flags & KV_SERIALIZABLE ? bit : 0;
         }
     }
+    if (kind == WIRE_WATCH_CREATE && response->status == BASE_NOT_SUPPORTED_FOR_LEARNER) {
+        check_watches_refused_by_learner(clients, request);
+    }
     clients->acknowledged_count += request->write && response->status == BASE_OK;
     if (!request->is_proxied) {
         check_members_replied(clients, is_intact ? cluster : NULL, request, response);

@@ -438,6 +438,14 @@ static void count_silence(struct check_clients *clients, const struct seen_reque
     }
 }
 
+void check_watches_refused_by_learner(struct check_clients *clients, const struct seen_request *request)
+{
+    struct seen_watch *watch = find(clients, request->client, request->message->request.watch);
+    if (watch && watch->create_stamp == request->stamp && watch->disconnected_ns == 0) {
+        watch->disconnected_ns = clients->now;
+    }
+}
+
 void check_watches_replied(struct check_clients *clients, struct seen_cluster *cluster,
                            const struct seen_request *request, const struct wire_response *response)
 {

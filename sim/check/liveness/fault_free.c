@@ -15,13 +15,15 @@
 void check_calm_release(struct check_calm *calm)
 {
     check_questions_release(&calm->questions);
+    check_questions_release(&calm->overtaken);
     *calm = (struct check_calm){0};
 }
 
 void check_calm_reset(struct check_calm *calm)
 {
     check_questions_reset(&calm->questions);
-    *calm = (struct check_calm){.questions = calm->questions};
+    check_questions_reset(&calm->overtaken);
+    *calm = (struct check_calm){.questions = calm->questions, .overtaken = calm->overtaken};
 }
 
 bool check_calm_since(const struct check *check, uint64_t from_ns)
@@ -35,6 +37,7 @@ bool check_calm_since(const struct check *check, uint64_t from_ns)
 void check_disturbed(struct check *check)
 {
     check->calm.is_at_rest = false;
+    check_questions_reset(&check->calm.overtaken);
 }
 
 /* --- steady --- */
@@ -216,6 +219,34 @@ void check_calm_response(struct check *check, uint64_t now, const struct check_m
     }
 }
 
+void check_calm_installed(struct check *check, uint32_t member)
+{
+    struct check_calm *calm = &check->calm;
+    for (uint32_t slot = 0; slot < calm->questions.count; slot++) {
+        const struct check_question *question = &calm->questions.list[slot];
+        if (question->member == member) {
+            check_questions_add(&calm->overtaken, question);
+        }
+    }
+    check_calm_forget(check, member, 0);
+}
+
+/* Whether a snapshot has overtaken a request of this call. Each such request explains one timeout. */
+static bool take_overtaken(struct check_calm *calm, uint32_t client, enum wire_request_kind kind,
+                           uint64_t since_ns)
+{
+    for (uint32_t slot = 0; slot < calm->overtaken.count; slot++) {
+        const struct check_question *question = &calm->overtaken.list[slot];
+        bool is_of_call =
+            question->since_ns >= since_ns && question->since_ns - since_ns <= calm->rest.answer_ns;
+        if (question->client == client && question->kind == kind && is_of_call) {
+            check_questions_take(&calm->overtaken, question);
+            return true;
+        }
+    }
+    return false;
+}
+
 void check_unserved(struct check *check, uint64_t now, uint32_t client, const struct wire_request *request,
                     enum base_status status, uint64_t since_ns)
 {
@@ -225,6 +256,12 @@ void check_unserved(struct check *check, uint64_t now, uint32_t client, const st
         !(is_unavailable(status) || status == BASE_NOT_SUPPORTED_FOR_LEARNER)) {
         return;
     }
+    if (status == BASE_TIMEOUT && take_overtaken(&check->calm, client, request->kind, since_ns)) {
+        check_limit(check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROMPT),
+                    "a request timed out because its member installed a snapshot instead of applying it");
+        return;
+    }
+
     check_found(check, NULL, CHECK_PROMPT, now, client,
                 "unavailable without a fault: client %" PRIu32 "'s call (%s), made at %s, failed with \"%s\"",
                 check_client_number(client), wire_request_text(request->kind), check_seconds(check, since_ns),

@@ -76,8 +76,7 @@ void check_snapshot(struct check *check, uint64_t now, uint32_t number, raft_ind
         check_log_installed(check, now, member, (struct check_tip){.index = index, .term = term});
         member->stream = (struct check_stream){0};
         check_catchup_installed(check, member);
-        /* Requests whose entries are in the snapshot get no reply until they time out. */
-        check_calm_forget(check, number, 0);
+        check_calm_installed(check, number);
     }
     check_configuration_snapshot(check, now, member, index);
     check_store_hash(check, now, member, index, -1, hash);

@@ -112,6 +112,33 @@ static void give_up_after(uint64_t seconds)
     cr_assert_not(check_final_round(box.check, box.now, &reader, true));
 }
 
+/* The member refuses the watch with `status`. The client's next attempt never arrives, and no probe is answered. */
+static void give_up_after_refusal(enum base_status status)
+{
+    struct check_final_reader reader = {0};
+    miss_a_put();
+    struct wire_request again = {.kind = WIRE_WATCH_CREATE, .watch = 1, .revision = 2};
+    again.op.key = base_bytes_of("a");
+    box_reply(box_send(1, again), (struct wire_response){.status = status});
+
+    cr_assert(finish_reads(&reader));
+    box.now += 61 * SECOND;
+    cr_assert_not(check_final_round(box.check, box.now, &reader, true));
+}
+
+Test(clients_stalls, a_watch_that_a_learner_refuses_has_no_connection)
+{
+    give_up_after_refusal(BASE_NOT_SUPPORTED_FOR_LEARNER);
+    cr_assert(box_is_exempt("a watch lost its connection"));
+    cr_assert_null(box_why_unchecked());
+}
+
+Test(clients_stalls, a_watch_that_a_voter_refuses_is_not_exempt)
+{
+    give_up_after_refusal(BASE_UNAVAILABLE);
+    cr_assert_not_null(box_why_unchecked());
+}
+
 Test(clients_stalls, a_watch_that_loses_its_connection_is_exempt)
 {
     uint32_t count = 0;
