@@ -49,16 +49,19 @@ local UNTIED = {
     ["any member passes on what the leader did"] = REVOCATIONS
       .. " #12291 checkpoint-after-renewal dropped-change renewal-behind-checkpoint renewal-during-expiry",
     ["a member without events has not reached Raft either"] = "joint-start",
-    ["the request causes it on any member"] = PERMISSIONS .. " watch-from-now",
-    ["the finding's operands are the cause"] = IN_THE_FINDING,
+    ["the request causes it on any member"] = PERMISSIONS
+      .. " #17529 empty-alarm empty-key-permission watch-from-now",
+    ["the finding's operands are the cause"] = IN_THE_FINDING .. " #20709",
   },
   subject = {
     ["it affects every key"] = "#22386",
+    ["it affects every watch of the member that is behind"] = "#20709",
     ["it affects every lease of the leader"] = "#12291 #17642 dropped-change",
     ["the finding's operands are the cause"] = IN_THE_FINDING,
   },
   time = {
-    ["the damage to this key, member or role is stored"] = "#18089 #19179 #21845 rejected-update superseded-event",
+    ["the damage to this key, member or role is stored"] = "#18089 #19179 #20893 #21845 empty-key-permission "
+      .. "rejected-update superseded-event",
     ["the revocation has the time window, and a client may notice later"] = REVOCATIONS,
     ["the alarm is still active"] = "#22386",
     ["the member is still stuck"] = "#22516 joint-start",
