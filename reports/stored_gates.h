@@ -1,4 +1,7 @@
-/* Applies the gates of a results file to its campaign. */
+/* Applies the gates of a results file to its campaign.
+ *
+ * A gate is a limit such as --max-regression, together with a copy of its baseline. A shard stores its gates but has
+ * only a part of the runs, so `merge` applies them to the whole campaign without further options. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_STORED_GATES_H
 #define REPORTS_STORED_GATES_H

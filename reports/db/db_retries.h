@@ -1,4 +1,7 @@
-/* The table `remembered`: the runs and samples that a campaign repeats beside its fresh seeds. */
+/* The table `remembered`: the runs and samples that a campaign repeats beside its fresh seeds.
+ *
+ * A row is a range of one scenario's seeds. The results file keeps these rows so that `merge`, `report` and --resume
+ * can tell a repeated run from a fresh one without the night's memory. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef REPORTS_DB_DB_RETRIES_H
 #define REPORTS_DB_DB_RETRIES_H

@@ -1,4 +1,7 @@
-/* The files of --memory and --retry. sim/campaign/night decides what they hold. */
+/* The files of --memory and --retry. sim/campaign/night decides what they hold.
+ *
+ * A command reads them before its campaign, adds each failure while it runs, and rewrites the memory at its end. Only
+ * that last step removes entries, so a campaign that is killed forgets nothing. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_NIGHT_H
 #define SIM_CMD_NIGHT_H

@@ -1,4 +1,6 @@
 -- The seeds of etcd's fuzzer that only take paths. Their boot builds every kind of state once.
+-- Each seed of that boot continues from the same state, and passes it through paths of paths/paths.lua. These seeds
+-- have no random faults, so they find mistakes of recovery but few races.
 
 local features = require "etcd.features"
 local passage = require "paths.passage"

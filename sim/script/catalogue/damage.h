@@ -1,4 +1,7 @@
-/* What the cause of a known bug has damaged. A later finding about that is the bug's consequence, and no other is. */
+/* What the cause of a known bug has damaged. A later finding about that is the bug's consequence, and no other is.
+ *
+ * A damage is a key range, a lease, a watch, a member or the cluster, with the time at which it began. The model cannot
+ * tell a second bug from the first if both affect the same thing after that time. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_CATALOGUE_DAMAGE_H
 #define SIM_SCRIPT_CATALOGUE_DAMAGE_H

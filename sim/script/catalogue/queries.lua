@@ -1,5 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The questions that a catalogue's cause can ask about a run.
+-- A query reads the run's events, and facts that the simulation has observed: what a disk lost, the stack of a held
+-- goroutine, and a member's state at a time. A cause sees the run only up to its finding.
 local queries = {}
 
 ---@param event table

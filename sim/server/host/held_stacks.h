@@ -1,4 +1,7 @@
-/* Tells a catalogue of known bugs which functions a held goroutine is in. */
+/* Tells a catalogue of known bugs which functions a held goroutine is in.
+ *
+ * The stack is read from the server's memory when the hold begins, and only in a run that collects facts for a
+ * catalogue. That changes no event. A binary without a readable table of Go functions gives no stack. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVER_HOST_HELD_STACKS_H
 #define SIM_SERVER_HOST_HELD_STACKS_H

@@ -1,4 +1,5 @@
--- Builds what a cause returns as damaged.
+-- Builds what a cause returns as damaged. Damage begins with one member or object, and widens only if the run shows
+-- that it has spread, for example through a snapshot that the member sent.
 local evidence = require "causes.evidence"
 
 local damage = {}
