@@ -191,7 +191,7 @@ foreach(script experiments/curves check/histories commands/limits commands/warni
     cmake_path(GET script FILENAME name)
     faultline_test_script(input_${name} "script" ${script}.sh $<TARGET_FILE:faultline> ${FAULTLINE_SANITIZE})
 endforeach()
-add_test(NAME input_fields COMMAND ${limited} 3600 python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/input/fields.py $<TARGET_FILE:faultline>
+add_test(NAME input_fields COMMAND ${limited} 3600 python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/check/fields.py $<TARGET_FILE:faultline>
     ${PROJECT_SOURCE_DIR}/scenarios/manual/histories.md)
 set_tests_properties(input_fields PROPERTIES LABELS "check;unsanitized" TIMEOUT ${hang_timeout})
 include(native/tests.cmake)

@@ -2,7 +2,7 @@
 # shellcheck shell=sh
 # Shared by the tests whose arguments are PROGRAM and a compiler. They run in a temporary folder.
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(cd "$here/../.." && pwd)
+root=${here%/tests/*}
 compiler=${2:-cc}
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
