@@ -384,6 +384,8 @@ local function run(c, world, sizes)
     interrupt_compaction(on, choose_in_turn(interruptions_of_compaction))
     local can_cut_power = on.has_spare and c:tolerates("power_off") and c:tolerates("crash_all") and not on.is_stuck
     if can_cut_power and (on.interval <= CHEAP_INTERVAL or random(4) == 1) then cut_power_after_compaction(on) end
+    -- A power loss undoes an unsynced name only half of the time, and ten seeds have only three such cases.
+    if can_cut_power and on.interval <= CHEAP_INTERVAL and not on.is_stuck then cut_power_after_compaction(on) end
   elseif case == "members" then
     miss_members(on, swarm)
   elseif case == "long catch-up" then
