@@ -178,12 +178,22 @@ static uint64_t due_guarantees(const struct ending_usage *usage)
     return due;
 }
 
+/* A fuzzer's user has not written its requests, so the driver's untested guarantee is the reason to report. */
+static bool is_left_to_guarantee(const struct ending_usage *usage, enum ending_workload_kind kind)
+{
+    uint64_t checked = usage->run.guarantees & ~usage->disabled & ~usage->run.plan.unsupported;
+    uint64_t untested = checked & OPERATION_GUARANTEES & ~usage->exercised;
+    return usage->is_fuzzing && usage->has_driver && usage->is_settled &&
+           (kinds[kind].guarantee & untested) != 0;
+}
+
 struct ending_uses ending_uses_of(const struct ending_usage *usage)
 {
     struct ending_uses uses = {.covers_driver = usage->has_driver && usage->is_settled};
     for (enum ending_workload_kind kind = 0; kind < ENDING_WORKLOAD_COUNT; kind++) {
         if (usage->workloads[kind].was_sent) {
-            uses.workloads[kind] = use_of(has_evidence(usage, kind), is_workload_due(usage, kind));
+            bool is_due = is_workload_due(usage, kind) && !is_left_to_guarantee(usage, kind);
+            uses.workloads[kind] = use_of(has_evidence(usage, kind), is_due);
         }
     }
     if (usage->has_generator) {
