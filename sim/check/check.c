@@ -8,6 +8,7 @@
 #include "sim/check/finding/harmless.h"
 #include "sim/check/finding/others.h"
 #include "sim/check/ledger.h"
+#include "sim/check/limits.h"
 #include "sim/check/plan.h"
 #include "sim/check/quorums.h"
 #include "sim/check/raft/observed/rules.h"
@@ -143,7 +144,8 @@ const struct check_violation *check_first_known(const struct check *check)
     return check->muted != 0 ? &check->known : NULL;
 }
 
-const struct check_finding *check_finding_of(const struct check *check, const struct check_violation *violation)
+const struct check_finding *check_finding_of(const struct check *check,
+                                             const struct check_violation *violation)
 {
     assert(violation == check_first(check) || violation == check_first_known(check));
     return violation == &check->known ? check->known_finding : check->finding;
@@ -158,7 +160,8 @@ struct check_plan check_plan_of(const struct check *check)
 {
     struct check_plan plan = check->plan;
     for (int checker = 0; checker < CHECK_COUNT; checker++) {
-        uint64_t bit = check->armed[checker] == 0 ? check->blinded & plan.running & UINT64_C(1) << checker : 0;
+        uint64_t bit =
+            check->armed[checker] == 0 ? check->blinded & plan.running & UINT64_C(1) << checker : 0;
         plan.running &= ~bit;
         plan.black_box &= ~bit;
         plan.unsupported |= bit;
@@ -232,7 +235,8 @@ static bool accepts_catalogue(const struct check *check)
 {
     const struct check_known *known = check->options.known;
     for (size_t slot = 0; known && slot < known->count; slot++) {
-        if (strcmp(known->patterns[slot], CHECK_KNOWN_SHIPPED) == 0 && check_known_covers(known, slot, &check->subject)) {
+        if (strcmp(known->patterns[slot], CHECK_KNOWN_SHIPPED) == 0 &&
+            check_known_covers(known, slot, &check->subject)) {
             return true;
         }
     }

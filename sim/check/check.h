@@ -91,7 +91,7 @@ struct check_options {
                              * cost. No judge finds anything then. */
     uint32_t observations;  /* enum check_observation: what the target provides; 0 is CHECK_SEES_BUILT_IN. */
     uint64_t guarantees;    /* Checkers whose properties the target claims; 0 is all of them. */
-    uint64_t client_side;   /* Checkers that use their client-side variant even where internals are visible. */
+    uint64_t client_side; /* Checkers that use their client-side variant even where internals are visible. */
     const struct check_known *known; /* A run continues past these findings where it can; may be NULL. */
     bool sees_compactions; /* Until check_unobserved_compactions, only the checked clients compact. */
     bool has_model_leases; /* The built-in model implements leases, so `is_lease_unfenced` is deliberate. */
@@ -119,8 +119,8 @@ enum check_limit_kind {
     CHECK_LIMIT_EVIDENCE, /* Evidence was missing, or had an innocent explanation. */
     CHECK_LIMIT_EXIT,     /* An exit was excused. */
     CHECK_LIMIT_KNOWN,    /* The run continued past the known finding whose signature is the text. */
-    CHECK_LIMIT_NOTE,     /* The run differed from what the scenario asked for, as by a fault without effect. */
-    CHECK_LIMIT_TALLY,    /* No limit, but a count that travels with them: see check_tally. */
+    CHECK_LIMIT_NOTE,  /* The run differed from what the scenario asked for, as by a fault without effect. */
+    CHECK_LIMIT_TALLY, /* No limit, but a count that travels with them: see check_tally. */
     CHECK_LIMIT_KIND_COUNT
 };
 
@@ -138,8 +138,6 @@ struct check *check_new(void);
 void check_free(struct check *check);
 /* A new run in the same memory. */
 void check_reset(struct check *check, const struct check_options *options);
-/* Sets those two options for the rest of the run, if they are true. */
-void check_widen_tolerance(struct check *check, bool is_exceeded, bool is_lossy);
 /* What a run tests, which decides the known findings that apply. The texts are borrowed and may be NULL. */
 struct check_subject {
     const char *scenario;
@@ -292,7 +290,8 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
  * the membership. Prefer the narrower calls below, which hold for the rest of the run. */
 void check_unobserved_client(struct check *check, uint64_t now, bool is_running);
 /* An invisible client may write these keys (as in struct kv_op), and use leases of its own. */
-void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes key, struct base_bytes range_end);
+void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes key,
+                           struct base_bytes range_end);
 /* The same for all keys that start with `prefix`. */
 void check_unobserved_prefix(struct check *check, uint64_t now, struct base_bytes prefix);
 /* An invisible client may grant, renew or revoke this lease; 0 stands for a new one. */
@@ -306,7 +305,8 @@ void check_unobserved_compactions(struct check *check, uint64_t now);
 /* An invisible client may change the membership. */
 void check_unobserved_membership(struct check *check, uint64_t now);
 /* `member` has answered a request for its member list, from outside the checked clients. */
-void check_member_list(struct check *check, uint64_t now, uint32_t member, const struct wire_response *response);
+void check_member_list(struct check *check, uint64_t now, uint32_t member,
+                       const struct wire_response *response);
 /* How many attempts to write the client-side checkers have seen, and how many of them succeeded. */
 uint64_t check_write_counts(const struct check *check, uint64_t *acknowledged);
 /* A fault has damaged stored data. Violations that it could explain mention `text`. */

@@ -24,7 +24,7 @@ on_core() {
     write_script "$expiry c:followers()[1]:clock { drift = 0.9 } leader:clock { drift = -0.05 }
       local lease = c:client():grant(10) sleep(7) lease:ttl()"
     gives 0 '1 planted, 1 detected' run script.lua --checks +client --plant early-expiry
-    lacks exempted
+    lacks 'exempted\|could not fully check'
     gives 0 '^detected by lease: ' replay script.lua --seed 1 --checks +client --plant early-expiry
 
     test_case "a slow leader that is cut off renews for longer, which is an exemption"
@@ -45,7 +45,7 @@ on_core() {
     gives 0 'lock exempted: a lock.s holder allows' run script.lua --param drift=-0.15
     gives 1 'two holders' run script.lua --param drift=-0.4
     gives 0 '1 held' run script.lua
-    lacks exempted
+    lacks 'exempted\|could not fully check'
 
     test_case "checkpoints"
     gives 0 '9 held' run "$here/leases.lua" --jobs 1

@@ -99,6 +99,7 @@ diff -r -x __pycache__ tutorial "$work/usr/share/faultline/scenarios/compose" >o
 is "executable files" "$(find "$work/usr/share/faultline/scenarios/compose" -type f -perm -100 | wc -l)" \
     "$(find tutorial -type f -perm -100 | wc -l)"
 rm tutorial/etcd/image.sh
+echo '# edited' >>tutorial/orders/compose.yaml
 ends_saying 2 'nothing was written' init tutorial --example compose
 [ ! -e tutorial/etcd/image.sh ] || fail "a file was written"
 

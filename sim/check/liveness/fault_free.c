@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/fault_free.h"
 
+#include "sim/check/limits.h"
 #include "sim/check/state.h"
 
 #include <inttypes.h>

@@ -51,7 +51,5 @@ void check_calm_response(struct check *check, uint64_t now, const struct check_m
                          uint32_t client, const struct wire_response *response);
 /* Drops the pending requests of `client` (0: all clients) after a restart or disconnection. */
 void check_calm_forget(struct check *check, uint32_t member, uint32_t client);
-/* A member never applies the entries in a snapshot that it installs, so its pending writes may time out. */
-void check_calm_installed(struct check *check, uint32_t member);
 
 #endif

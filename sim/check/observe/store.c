@@ -1,5 +1,6 @@
 /* Passes applied entries, and their effects on keys and leases, to the checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/limits.h"
 #include "sim/check/observe/filter.h"
 #include "sim/check/raft/log.h"
 #include "sim/check/service/agreement.h"

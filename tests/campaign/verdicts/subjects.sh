@@ -47,9 +47,9 @@ grid 0 '2 held' 'strict = true, cluster = function(point) return { members = poi
 test_case "a member of the built-in core that never joins is an exemption"
 write_case 'c:bootstrap { token = "prod", member = { [3] = { token = param("token", "prod") } } }
     expect(c:client { endpoints = c:await_leader() }:put("k", "v"))' 'strict = true, cluster = { start = "none" },'
-gives 0 'exempted: the final reads left out a member that was not in a serving cluster' run case.lua --param token=other
+gives 0 'could not fully check .*: the final reads left out a member that was not in a serving cluster .*m3 in' run case.lua --param token=other
 gives 0 '1 held' run case.lua
-lacks exempted
+lacks 'could not fully check'
 
 test_case "a power loss reaches files outside /data, unless they are synced or written back"
 # shellcheck disable=SC2016 # The simulated shell expands them.

@@ -32,6 +32,6 @@ echo 'scenario "forced" { seeds = 1, run = function(c)
   if param("old", false) then c[2]:restart() sleep(1*s) c:client { endpoints = c[1] }:get("k") end
 end }' >forced.lua
 on_etcd 0 '^held' replay forced.lua --seed 1
-lacks exempted
+lacks 'exempted\|could not fully check'
 on_etcd 0 'a member of the old cluster ran beside it' replay forced.lua --seed 1 --param old=true
 finish

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/evidence/intent.h"
 
+#include "sim/check/limits.h"
 #include "sim/world/ending/evidence/state.h"
 #include "sim/world/plant/plant.h"
 #include "sim/world/steps/steps.h"
