@@ -6,7 +6,8 @@
  *     an expectation      depends on the latest open operation, if that is recent. But one that directly follows the
  *                         success of an operation is about that key. It depends on the key's open operations, and on
  *                         a read that is closed, since the key may have expired while the client repeated that read.
- *     a lack of progress  depends on it only if the last read or write through the member in question ended so.
+ *     a lack of progress  depends on it only if the last read or write through the member in question ended so, or
+ *                         if that member refused it and the client then got such a reply for it from another member.
  *
  * Checkers need no such rule, since the outcome of the operation is unknown to them. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -21,6 +22,7 @@
 
 #define UNREADABLE_RECENT_NS (10 * SERVER_SECOND)
 #define DIRECTLY_NS SERVER_MS
+#define REPETITION_NS SERVER_SECOND
 
 enum { OPEN_OPERATIONS_MAX = 64, OPERATION_NAME_BYTES = 32 };
 
@@ -107,14 +109,24 @@ static const struct open_operation *later_of(const struct open_operation *best,
     return is_better ? other : best;
 }
 
+/* A follower may only refuse, so that the client repeats the operation on the leader. */
+static bool is_repetition(const struct open_operation *other, const struct open_operation *own)
+{
+    return strcmp(other->name, own->name) == 0 && other->key == own->key &&
+           other->time_ns + REPETITION_NS >= own->time_ns;
+}
+
 static const struct open_operation *find_for_progress(const struct driver_unreadable *all, uint32_t machine,
                                                       uint64_t since_ns)
 {
     bool names_member = machine >= 1 && machine <= SIM_MEMBERS_MAX;
     const struct open_operation *best = NULL;
     for (uint32_t member = 0; member <= SIM_MEMBERS_MAX; member++) {
-        if (!names_member || member == machine) {
-            best = later_of(later_of(best, &all->last[member][0], since_ns), &all->last[member][1], since_ns);
+        for (int is_read = 0; is_read <= 1; is_read++) {
+            const struct open_operation *last = &all->last[member][is_read];
+            if (!names_member || member == machine || is_repetition(last, &all->last[machine][is_read])) {
+                best = later_of(best, last, since_ns);
+            }
         }
     }
     return best;

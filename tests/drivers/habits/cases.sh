@@ -65,6 +65,15 @@ replies() {
     plays 1 '^progress: ' 'c:await_healthy(); c:client {}:put("reply", "unavailable")' --odd-lookup
     plays 3 'cannot read: .*put got the unlearned reply' 'c:await_healthy(); c:client {}:put("reply", "new")' --odd-lookup
 
+    test_case "a follower that refuses is not blamed for its leader's unreadable reply"
+    vary 'd.leader = nil'
+    for follower in 1 2; do
+        plays 3 'cannot read: .*get got the unlearned reply' "c:await_healthy(); local leader = c:await_leader()
+          local m = c:followers()[$follower]; assert(c:client {}:put('form', 'x'))
+          c:turn({ m, leader }, { read = 'form' })" --redirect
+    done
+    vary ''
+
     test_case "the warning's line declares the reply, and one that never matches gets a warning"
     vary "d.replies.held, d.replies.refused = $warned, 'BUSY'"
     gives 0 "^warning: d.lua:.*replies: refused = 'BUSY' never matched a reply" server d.lua --server-args=--odd-lookup

@@ -7,8 +7,9 @@ forward requests. The options imitate habits of real servers, and none of them b
   promote-after=S    all founders but m1 vote only after S seconds   fixed-ttl=S every lease has that TTL
   flaky              every third write of a measurement fails        slow        elections are slow in a measurement
   fragile            a first start that is interrupted leaves a member unable to start
+  redirect           followers refuse requests
 
-Once the key "reply" is written, each other write gets its value as an error."""
+Once the key "reply" is written, each other write gets its value as an error. Once "form" is, reads have another form."""
 import json, os, random, socket, sys, threading, time
 
 me, *peers = [word for word in sys.argv[1:] if word[0] != "-"]
@@ -106,6 +107,7 @@ def apply(state, verb, name="", value=""):
         return {"error": "unavailable"}
     if verb == "PUT": keys[name] = value
     if verb == "PUT" and "reply" in keys and name != "reply": return {"error": keys["reply"]}
+    if verb == "GET" and "form" in keys: return {"data": keys.get(name)}
     if verb == "GET": return {"value": keys[name]} if name in keys else {"error": "no key"}
     if verb == "GRANT":
         ttl = int(options.get("fixed-ttl") or value)
@@ -129,6 +131,7 @@ def answer(line):
             reply, stamp = apply(disk["state"], *words), propose()
             changed.wait_for(lambda: is_committed(stamp) or disk["term"] != stamp[0], 1)
             return reply if is_committed(stamp) and disk["term"] == stamp[0] else {"error": "unavailable"}
+    if "redirect" in options: return {"error": "not leader"}
     try:
         with socket.create_connection(("10.0.0." + target[1:], 7000), 1) as link:
             link.sendall(line)
