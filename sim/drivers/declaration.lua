@@ -93,6 +93,7 @@ local function check_fields()
     check.that(kind:find(type(value)), at(key), value, "a " .. kind)
   end
   short_form.complete()
+  check.that(driver.start or driver.programs, shared.path .. ":1: start", nil, "the command that starts a member")
   for key in ("name programs guarantees start ready"):gmatch("%S+") do
     check.that(driver[key], shared.path .. ":1: " .. key, nil, "a " .. FIELDS[key])
   end
