@@ -227,6 +227,43 @@ static void finish(struct sim_disk *disk, const struct disk_operation *operation
     }
 }
 
+static void finish_and_report(struct sim_disk *disk, const struct disk_operation *operation)
+{
+    finish(disk, operation);
+    if (operation->is_of_write) {
+        note_write_status(disk, operation->status);
+    }
+    if (operation->kind != DISK_OPERATION_OTHER) {
+        struct sim_disk_effect effect = {.kind = SIM_DISK_SYNCED, .file = operation->inode + 1};
+        if (operation->is_lie || operation->status != DISK_OK) {
+            effect.kind = SIM_DISK_SYNC_FAILED;
+        }
+        sim_disk_report(disk, effect);
+    }
+}
+
+void sim_disk_tie_sync_to_write(struct sim_disk *disk, uint64_t token)
+{
+    for (uint32_t part = 0; part < SIM_DISK_PART_COUNT; part++) {
+        for (uint32_t place = 0; place < disk->devices[part].count; place++) {
+            struct disk_operation *operation = operation_at(&disk->devices[part], place);
+            operation->is_of_write |= operation->token == token && operation->kind == DISK_OPERATION_SYNC;
+        }
+    }
+}
+
+void sim_disk_finish_tied_syncs(struct sim_disk *disk)
+{
+    for (uint32_t part = 0; part < SIM_DISK_PART_COUNT; part++) {
+        for (uint32_t place = 0; place < disk->devices[part].count; place++) {
+            const struct disk_operation *operation = operation_at(&disk->devices[part], place);
+            if (operation->is_of_write) {
+                finish_and_report(operation->volume ? operation->volume : disk, operation);
+            }
+        }
+    }
+}
+
 /* The device whose first operation is complete the earliest, or NULL. */
 static struct disk_device *first_done(struct sim_disk *disk, uint64_t now)
 {
@@ -258,14 +295,7 @@ bool sim_disk_take(struct sim_disk *disk, struct sim_disk_done *out)
         return false;
     }
     struct disk_operation operation = pop_operation(device);
-    finish(disk, &operation);
-    if (operation.kind != DISK_OPERATION_OTHER) {
-        struct sim_disk_effect effect = {.kind = SIM_DISK_SYNCED, .file = operation.inode + 1};
-        if (operation.is_lie || operation.status != DISK_OK) {
-            effect.kind = SIM_DISK_SYNC_FAILED;
-        }
-        sim_disk_report(disk, effect);
-    }
+    finish_and_report(disk, &operation);
     sim_disk_watch_after(disk, operation.ticket);
     if (operation.inode != DISK_NO_SLOT) {
         sim_disk_inode_drop(disk, operation.inode);

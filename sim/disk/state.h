@@ -53,7 +53,7 @@ struct disk_inode {
     uint32_t extent_capacity;
     uint64_t extent_bytes;
     struct disk_old_page *old_pages; /* See unwritten.c. */
-    uint8_t **pieces; /* Of one size: bytes.c. */
+    uint8_t **pieces;                /* Of one size: bytes.c. */
     uint32_t piece_count;
     uint32_t piece_capacity;
     uint64_t size;
@@ -97,7 +97,7 @@ struct disk_name_change {
     const char *name;
     const char *to; /* DISK_NAME_RENAME; otherwise "". */
     uint32_t inode;
-    uint32_t replaced; /* DISK_NAME_RENAME: what `to` was before. */
+    uint32_t replaced;                      /* DISK_NAME_RENAME: what `to` was before. */
     struct disk_place from_place, to_place; /* Only with strict names. They differ only in a rename. */
     bool is_in_btrfs_log;                   /* See file_systems.c. */
 };
@@ -119,16 +119,17 @@ struct disk_operation {
     uint32_t directory; /* Its slot; directories keep theirs. */
     uint64_t upto;      /* Changes of the file, or of names, before this number. */
     uint64_t journal_end;
-    uint64_t chance;    /* The draw that decides what a failure does. */
+    uint64_t chance; /* The draw that decides what a failure does. */
     bool takes_time;
     bool is_lie;
     const char *verb; /* As sim_disk_done has it, */
     uint64_t asked_ns;
-    uint32_t ticket; /* Of a sync: see watcher.h. */
-    uint64_t journal_next; /* Of a sync: the disk's name_change_next when it was asked. */
-    bool is_data_only;     /* fdatasync */
-    struct sim_disk *volume; /* Whose sync this is, and whose `inode`; NULL for the disk's own. */
+    uint32_t ticket;             /* Of a sync: see watcher.h. */
+    uint64_t journal_next;       /* Of a sync: the disk's name_change_next when it was asked. */
+    bool is_data_only;           /* fdatasync */
+    struct sim_disk *volume;     /* Whose sync this is, and whose `inode`; NULL for the disk's own. */
     const char *name, *new_name; /* As sim_disk_done has them. */
+    bool is_of_write;            /* See sim_disk_tie_sync_to_write. */
 };
 
 /* What serves operations, one after another. */
@@ -150,7 +151,7 @@ struct sim_disk {
     struct disk_inode *inodes;
     uint32_t inode_count;
     uint32_t inode_capacity;
-    uint64_t used_bytes; /* Sum over files of their size or the room held for them. */
+    uint64_t used_bytes;      /* Sum over files of their size or the room held for them. */
     struct disk_piece *spare; /* What deleted files have left, for the next ones. */
     uint32_t spare_count;
 
@@ -194,7 +195,7 @@ struct sim_disk {
 
     struct sim_disk *carrier, *volume; /* At most one is set; see volumes.h. */
     bool is_root;
-    bool is_sparing; /* The change that is being made meets no fault. */
+    bool is_sparing;                           /* The change that is being made meets no fault. */
     const char *change_name, *change_new_name; /* Of that change, as sim_disk_done has them. */
     const void *narrator;                      /* This and the next may be NULL; see observer.h. */
     const void *observer;
@@ -227,8 +228,10 @@ void sim_disk_bytes_zero(struct disk_inode *inode, uint64_t from, uint64_t end);
 /* --- damage.c --- */
 
 void sim_disk_note_status(struct sim_disk *disk, enum disk_status status);
-void sim_disk_note_corruption(struct sim_disk *disk, struct disk_inode *inode, uint64_t offset, uint64_t size);
-void sim_disk_note_read(struct sim_disk *disk, const struct disk_inode *inode, uint64_t offset, uint64_t size);
+void sim_disk_note_corruption(struct sim_disk *disk, struct disk_inode *inode, uint64_t offset,
+                              uint64_t size);
+void sim_disk_note_read(struct sim_disk *disk, const struct disk_inode *inode, uint64_t offset,
+                        uint64_t size);
 /* Call before the unsynced changes are lost. */
 void sim_disk_note_power_loss(struct sim_disk *disk);
 

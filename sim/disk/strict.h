@@ -31,6 +31,11 @@ void sim_disk_set_strict(struct sim_disk *disk, bool is_strict);
 void sim_disk_limit_to_linux(struct sim_disk *disk, bool is_limited);
 /* Like sim_disk_sync, for fdatasync. The two differ only in what a real file system would have kept. */
 void sim_disk_sync_data(struct sim_disk *disk, uint64_t token, disk_file file);
+/* The pending sync with this token belongs to a write with O_DSYNC. Linux finishes both before the process dies of a
+ * signal, so only a power loss can part them. If the sync fails, the write has failed. */
+void sim_disk_tie_sync_to_write(struct sim_disk *disk, uint64_t token);
+/* Call before sim_disk_crash, if the machine keeps its power. */
+void sim_disk_finish_tied_syncs(struct sim_disk *disk);
 /* Makes the names of files that have been synced durable, as they would be without strict names. */
 void sim_disk_forgive_names(struct sim_disk *disk);
 /* Adds the disk's losses to `sum`. Returns whether the example is now one of this disk. */

@@ -5,6 +5,7 @@
  * `wait.progress`, so a retry continues after them. Once any byte has moved, the call returns that count rather
  * than an error. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/disk/strict.h"
 #include "sim/linux/io/terminal.h"
 #include "sim/linux/kernel.h"
 #include "sim/linux/process/computation.h"
@@ -183,7 +184,14 @@ int64_t linux_sys_write(struct linux_thread *thread)
     int64_t count = handle && thread->is_retry ? (int64_t)thread->wait.progress : read_or_write(thread, true);
     bool is_durable = (thread->file->flags & O_DSYNC) ||
                       (thread->call == SYS_pwritev2 && (thread->arg[5].i32 & (RWF_DSYNC | RWF_SYNC)));
-    int64_t result = count > 0 && handle && is_durable ? linux_handle_sync(thread, handle) : 0;
+    if (count <= 0 || !handle || !is_durable) {
+        return count;
+    }
+
+    int64_t result = linux_handle_sync(thread, handle);
+    if (thread->wait.ticket != 0) {
+        sim_disk_tie_sync_to_write(thread->kernel->options.disk, thread->wait.ticket);
+    }
     return result < 0 ? result : count;
 }
 

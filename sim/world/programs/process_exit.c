@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "sim/disk/strict.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/exits.h"
 #include "sim/world/faults/record.h"
@@ -65,6 +66,10 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
         report_exit(machine);
     }
     world->has_changed = true;
+    if (killed_by != SIM_DOOM_POWER_OFF) {
+        sim_disk_finish_tied_syncs(machine->disk);
+    }
+
     if (machine->role == SIM_ROLE_APPLICATION) {
         machine->as_app.status = killed_by != SIM_DOOM_NONE ? 128 + SIGKILL : machine->as_app.status;
         world->target->apps->kill(machine);

@@ -1,5 +1,6 @@
 /* A stand-in server and application whose exits the tests choose. A request or argument is a list of steps:
- * "write", "sync", "say:TEXT", "sleep:SECONDS", "die:TEXT", "abort", "null", and "fork", after which a child goes on. */
+ * "write", "sync", "synced-write", "say:TEXT", "sleep:SECONDS", "die:TEXT", "abort", "null", and "fork", after which a
+ * child goes on. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include <arpa/inet.h>
@@ -26,6 +27,10 @@ static void take_steps(char *steps)
         } else if (strcmp(step, "sync") == 0) {
             int fd = open("/data/file", O_WRONLY | O_CREAT, 0600);
             (void)dprintf(2, fd >= 0 && write(fd, "x", 1) == 1 && fsync(fd) == 0 ? "synced\n" : "handled\n");
+            (void)close(fd);
+        } else if (strcmp(step, "synced-write") == 0) {
+            int fd = open("/data/file", O_WRONLY | O_CREAT | O_DSYNC, 0600);
+            (void)dprintf(2, fd >= 0 && write(fd, "x", 1) == 1 ? "written\n" : "handled\n");
             (void)close(fd);
         } else if (strncmp(step, "say:", 4) == 0) {
             (void)dprintf(2, "%s\n", text);

@@ -53,6 +53,8 @@ sync_error='m:disk { error = { sync = 1 } } send("sync") m:disk { error = { sync
 member_ends 1 "$found" "$sync_error send('die:lease renewal failed')"
 has '\(note\|^likely cause: .*\): its disk returned an error'
 member_ends 1 "$found" "$sync_error send('say:sync: Input/output error;die:goodbye')"
+member_ends 0 '1 excused exit: a write to its disk failed' \
+    "m:disk { error = { sync = 1 } } send('synced-write') m:disk { error = { sync = 0 } } send('die:goodbye') m:restart()"
 member_ends 1 "$found" "$error sleep(20*s) send('die:giving up')"
 member_ends 1 "$found" "m:disk { error = { write = 1 } } send('die:giving up')"
 

@@ -23,6 +23,13 @@ static bool publish(const char *from, const char *stem)
     return rename(from, to) == 0;
 }
 
+static bool write_next(void)
+{
+    static off_t count;
+    count++;
+    return pwrite(file, count == 1 ? "x" : "y", 1, count - 1) == 1;
+}
+
 static bool perform(char step, int client)
 {
     switch (step) {
@@ -33,6 +40,8 @@ static bool perform(char step, int client)
         return file >= 0;
     case 'w':
         return write(file, "x", 1) == 1;
+    case 'W': /* The first write is an x, and the second a y after it. */
+        return write_next();
     case 's':
         return fdatasync(file) == 0;
     case 'S':

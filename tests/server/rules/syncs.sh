@@ -33,6 +33,24 @@ END
 }
 both='"synced_writes", "synced_renames"'
 
+test_case "only a power loss parts a write with O_DSYNC from its sync"
+cat >killed.lua <<'END'
+scenario "killed in a write" { seeds = 12, cluster = { members = 1 }, run = function(c)
+  local m, client = c[1], c:client { timeout = 1*s }
+  sleep(1*s)
+  assert(client:put("k", "v"))
+  m:disk { stall = 2*s }
+  client:put("k", "v")
+  if param("end", "crash") == "crash" then m:crash() end
+  m:power_off()
+  m:restart()
+  expect(m:read_file("/data/new/tmp") == "xy", "the second write survives")
+end }
+END
+stores 0 '1 held' OWa ''
+gives 0 '1 held' run killed.lua --server driver.lua --jobs 1
+gives 1 'the second write survives' run killed.lua --server driver.lua --jobs 1 --param end=power_off
+
 test_case "every way to sync counts, even on a disk that ignores it"
 for steps in owsra Owra owSra owsRa; do
     stores 0 '1 held' "$steps" "$both"
