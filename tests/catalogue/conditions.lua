@@ -1021,6 +1021,8 @@ case("a lease expires during its renewal only if it falls due while that is dela
   expect(not matches(4, 5))
   expect(not matches(7.1, 7.11))
   expect(not matches(7.3, 8, revokes(7.2, "m1", "leader")))
+  expect(not matches(7.3, 7.6, revokes(7.5, "m1", "leader")), "the lease had expired before the renewal was sent")
+  expect(matches(7.3, 7.6, confirms(2.2, "m1", "KeepAlive"), revokes(7.5, "m1", "leader")))
   expect(not matches(6.9, 8, revokes(9, "m1", "leader")))
   expect(not matches(6.9, 8, revokes(7.2, "m2", "leader")))
   expect(not matches(6.9, 8, leads(7.5, "m2", 3)))

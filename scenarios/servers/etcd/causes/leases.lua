@@ -13,6 +13,7 @@ local CLOCK_RATE_MIN = 0.95 -- A lease may seem that much shorter on a fast cloc
 local TRANSIT = 0.001 -- A request needs about that long to arrive.
 local CHECKPOINT_AGE = 300 -- At which etcd first records a lease's remaining time.
 local CHECKPOINT_DELAY = 1.5 -- Until that record is applied, at most.
+local EXTENSION_MAX = 5 -- A new leader adds its election timeout to each lease.
 local PENDING_REVOKES_MAX = 16
 local MISDIRECTION_MAX = 10 -- For so long, a wrong address of the leader explains a lookup.
 local RESUME_RACE = 0.5 -- The interval of the expiry scan, so only the first one after a pause counts.
@@ -357,13 +358,31 @@ function causes.checkpoint_after_renewal(run)
     or transfer and (not transfer.reply or transfer.reply.time > sent)
 end
 
+---@param run table
+---@param election table
+---@param sent number leaves out the renewals from then on
+---@return number time by which the lease has expired on that leader
+local function latest_deadline(run, election, sent)
+  local grant = grant_of(run)
+  local from, is_refreshed = grant.reply.time, grant.time >= election.time
+  for _, call in ipairs(run:select("invoke", { request_name = "KeepAlive" })) do
+    local is_confirmed = call.reply and call.reply.lease_id == run.finding.lease
+    if call.time < sent and (is_confirmed or call.lease_id == run.finding.lease) then
+      from = math.max(from, is_confirmed and call.reply.time or sent) -- A failed renewal may have arrived late.
+      is_refreshed = is_refreshed or is_confirmed and call.time >= election.time
+    end
+  end
+
+  if not is_refreshed then from = math.max(from, election.time + EXTENSION_MAX) end
+  return from + run.finding.ttl / CLOCK_RATE_MIN
+end
+
 ---Renew tests for expiry before it may have to wait, and afterwards only whether the lease still exists. A single
 ---member sends no message that would show its revocation.
 ---@param run table
 ---@return boolean has_expired the lease fell due under one leader, while that was serving the renewal
 local function expired_during_renewal(run)
   local DELAY_MIN = 0.05 -- A prompt renewal has no such window.
-  local EXTENSION_MAX = 5 -- A new leader adds its election timeout to each lease.
   local finding = run.finding
   local sent, returned = finding.renewal_sent_at, finding.renewal_returned_at
   if not returned or returned - sent < DELAY_MIN then return false end
@@ -372,6 +391,7 @@ local function expired_during_renewal(run)
   local election = last(leaders.elections(run), returned)
   local due = election and election.time <= sent and grant_of(run) and deadline_under(run, election, returned)
   if not due or returned < due then return false end
+  if sent > latest_deadline(run, election, sent) then return false end -- Renew has then seen the expiry.
 
   local leader, proposal = election.machine, expiries(run)[1]
   if proposal then
