@@ -119,6 +119,7 @@ local function kill(state, plan, m, dice, title)
     trigger = at(step.point, { member = m, nth = nth }, function()
       note(("%s is interrupted"):format(title))
       state.interruption_count = state.interruption_count + 1
+      state.killed_at = now()
       m[how](m)
     end)
     if not title then trigger:cancel() end

@@ -32,6 +32,7 @@ local Task = require "etcd.episodes.task"
 ---@field deleted integer the revision of the latest deletion
 ---@field is_present table<string, boolean>
 ---@field watches faultline.watch[]
+---@field killed_at? number the last interruption by a crash or power loss
 ---@field sessions faultline.lease[] those that their clients keep alive
 ---@field lease? faultline.lease the latest one
 ---@field old_leases { lease: faultline.lease, ttl: integer, granted_at: number }[] by age

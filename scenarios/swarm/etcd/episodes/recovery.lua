@@ -5,6 +5,7 @@ local operations = require "etcd.episodes.operations"
 local requests = require "etcd.episodes.requests"
 
 local PATIENCE = 60*s
+local SHORT_OUTAGE = 20*s
 
 local recovery = {}
 
@@ -15,6 +16,10 @@ local function revive(state)
     if not m.alive and m.exit and m.exit ~= "removed" then
       m:restart()
       state.connected_at = now()
+
+      -- After a long power loss, TCP's backoff would keep the client on its dead connection for minutes.
+      local was_long = now() - (state.killed_at or now()) > SHORT_OUTAGE
+      if was_long and state.clients[m] then state.clients[m]:disconnect() end
     end
   end
 end
