@@ -96,6 +96,13 @@ case("a permission stays only beside another one", function()
   expect(not stays("c", grant(""), grant("c", true), grant("c")))
   expect(not stays("b", grant("c", true), grant("c")))
   expect(not stays("b", grant(""), grant("c", true)))
+
+  local function stays_in_range(range_end)
+    local finding = { access = "write", key = "", range_end = range_end, whole_range = true }
+    return causes.permission_not_reduced(run_of(finding, { grant(""), grant("c", true), grant("c") }))
+  end
+  expect(stays_in_range "z")
+  expect(not stays_in_range "0")
 end)
 
 case("a write escapes the permission check only during an alarm on its member", function()

@@ -214,7 +214,10 @@ local function is_recent_divergence(run, call)
     local changes_members = change.request_name == "MemberAdd" or change.request_name == "MemberRemove"
     if changes_members and change.time >= since then window = window + CHANGE_TIME end
   end
-  return run.time - since <= window
+
+  -- A checker may have to wait for further replies before it reports the one that is wrong.
+  local shown_at = math.max(run.finding.returned_at or run.time, run.finding.other_returned_at or 0)
+  return shown_at - since <= window
 end
 
 ---The client had given up, so only the member's log shows the rejection.

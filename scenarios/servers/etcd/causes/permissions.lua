@@ -61,12 +61,14 @@ function causes.write_during_alarm(run)
   return false
 end
 
--- A grant took the access to the finding's key from a role, which had another permission with the same first key.
+-- A grant took the access to one of the finding's keys from a role, which had another permission with the same first
+-- key.
 function causes.permission_not_reduced(run)
   local finding, earlier = run.finding, {}
   for _, event in ipairs(run.events) do
     local grant = event.permission
-    if grant and covers(grant, finding.key) and not grant[finding.access] then
+    local concerns = grant and (covers(grant, finding.key) or finding.whole_range and covers(finding, grant.key))
+    if concerns and not grant[finding.access] then
       local had_access, has_sibling = false, false
       for _, other in ipairs(earlier) do
         if other.role == grant.role and other.key == grant.key then
