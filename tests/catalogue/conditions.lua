@@ -422,6 +422,9 @@ case("a wrong store spreads with its snapshots, until a snapshot repairs it", fu
   local repair = { snapshot(4, "m3", "m1"), parsed(4.5, "m1", "installed snapshot", {}) }
   expect(damage_of(8) == "m1")
   expect(damage_of(9) == "")
+  expect(damage_of(9, event(2.2, "c1", "return", { member = "m1", revision = 8 })) == "m1")
+  expect(damage_of(9, event(2.2, "c1", "return", { member = "m2", revision = 8 })) == "")
+  expect(damage_of(9, event(2.7, "c1", "return", { member = "m1", revision = 8 })) == "")
   expect(damage_of(8, snapshot(3, "m1", "m2")) == "m1 m2")
   expect(damage_of(8, snapshot(1, "m1", "m2")) == "m1")
   expect(damage_of(8, log(3, "m2", "hashes must match")) == "m1 cluster")
@@ -718,17 +721,18 @@ case("a canceled watch seemed current only through a requested notification, whi
   expect(not matches { sent_at = 5 })
 end)
 
-case("a forced cluster keeps a learner, whichever id comes first", function()
-  local function matches(first, second)
-    return causes.learner_in_forced_snapshot(run_of({ member = "m1", other_listed_id = first, listed_id = second }, {
-      event(1, "m1", "identity", { member_id = 0xb }), parsed(5, "m1", "forced restart", {}),
-      parsed(5, "m1", "configuration", { voters = { "9", "b", "d" }, learners = { "a", "c" } }),
-    }))
+case("a forced cluster is damaged if its member leads with a learner of its snapshot", function()
+  local function damage_of(learners, ...)
+    return damaged(causes.learner_in_forced_snapshot(run_of({}, {
+      parsed(5, "m1", "forced restart", {}),
+      parsed(5, "m1", "configuration", { voters = { "9", "b" }, learners = { "a" } }),
+      parsed(5.1, "m1", "configuration", { voters = { "b" }, learners = learners }), ...
+    })))
   end
-  expect(matches("a", "b"))
-  expect(matches("b", "c"))
-  expect(not matches("9", "b"))
-  expect(not matches("b", "d"))
+  expect(damage_of({ "a" }, leads(6, "m1")) == "cluster")
+  expect(damage_of({ "a" }) == "")
+  expect(damage_of({}, leads(6, "m1")) == "")
+  expect(damage_of({ "c" }, leads(6, "m1")) == "")
 end)
 
 ---@param count integer

@@ -60,7 +60,7 @@ local UNTIED = {
     ["the finding's operands are the cause"] = IN_THE_FINDING,
   },
   time = {
-    ["the damage to this key, member or role is stored"] = "#18089 #19179 #20893 #21845 empty-key-permission "
+    ["the damage to this key, member or role is stored"] = "#18089 #19179 #21845 empty-key-permission "
       .. "rejected-update superseded-event",
     ["the revocation has the time window, and a client may notice later"] = REVOCATIONS,
     ["the alarm is still active"] = "#22386",

@@ -164,8 +164,8 @@ local bugs = {
   },
   {
     id = "#20893", title = "A forced cluster keeps a learner", fixed = { "3.5.25", "3.6.6" },
-    symptoms = { "configuration: member survived a forced restart" }, cause = causes.learner_in_forced_snapshot,
-    reproductions = { "20893-forced-learner.lua" },
+    symptoms = { "configuration: member survived a forced restart" },
+    scopes = CLUSTER, cause = causes.learner_in_forced_snapshot, reproductions = { "20893-forced-learner.lua" },
     detection = "2.8 on 3.4.23",
   },
   {

@@ -75,7 +75,11 @@ function members.promote(on, m)
       if listed.id == m.member_id and not listed.learner then return true end
     end
   end
-  eventually(is_promoted, { within = state.PATIENCE + 30 * E, every = E / 2 })
+  local deadline = now() + state.PATIENCE + 30 * E
+  while not is_promoted() do
+    expect(now() < deadline, "a healthy cluster accepts a valid promotion")
+    sleep(E / 2)
+  end
 
   local cli = on:new_client(m) -- The member learns of its promotion a moment later.
   eventually(function() return cli:get("alarm") ~= false end, { within = state.PATIENCE + 30 * E, every = E / 10 })

@@ -27,22 +27,34 @@ function causes.updated_learner(run)
   end
 end
 
--- The first configuration that a process logs is that of its snapshot.
-function causes.learner_in_forced_snapshot(run)
-  local finding = run.finding
-  local lines = run:select("log", evidence.CONFIGURATION, finding.member)
-  local forced = last(run:select("log", { reports = "forced restart" }, finding.member))
-  local restored = forced and evidence.first(lines, forced.time)
-  local stale_disk = last(run:select("fault", { fault = "directory put back" }, finding.member))
-  if forced and stale_disk and stale_disk.time >= forced.time then return false end -- It has the old members too.
+---The first configuration that a process logs is that of its snapshot. Raft applies all committed changes before it
+---campaigns, so with the fix, the forced member leads without a learner.
+---@param run table
+---@param forced table the line of a forced restart
+---@return boolean
+local function has_kept_learner(run, forced)
+  local member = forced.machine
+  local stale_disk = last(run:select("fault", { fault = "directory put back" }, member))
+  if stale_disk and stale_disk.time >= forced.time then return false end -- That disk has the old members too.
 
-  -- The list is sorted by id, so the forced member may be either of the finding's two.
-  local kept_id = finding.listed_id
-  if kept_id == id_of(run, finding.member) then kept_id = finding.other_listed_id end
-  for _, id in ipairs(restored and restored.learners or {}) do
-    if id == kept_id then return true end
+  local configurations = run:select("log", evidence.CONFIGURATION, member)
+  local restored = evidence.first(configurations, forced.time)
+  local election = evidence.first(run:select("role", { role_name = "leader" }, member), forced.time)
+  if not (restored and election) then return false end
+
+  for _, kept in ipairs(last(configurations, election.time).learners) do
+    for _, id in ipairs(restored.learners) do
+      if id == kept then return true end
+    end
   end
   return false
+end
+
+-- Every member that joins the forced one inherits its wrong configuration.
+function causes.learner_in_forced_snapshot(run)
+  for _, forced in ipairs(run:select("log", { reports = "forced restart" })) do
+    if has_kept_learner(run, forced) then return damage.cluster(forced.time) end
+  end
 end
 
 -- The leader refused the promotion that the scenario asked for last.

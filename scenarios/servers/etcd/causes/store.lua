@@ -108,18 +108,31 @@ function causes.recreated_key_compacted(run)
   return compaction(run, revision, COMPACTION) and recreated_keys(run, revision) or nil
 end
 
+---A client's reply can precede Faultline's own poll.
+---@param run table
+---@param member string
+---@param since number
+---@return integer? revision the first one that the member showed from that time on
+local function first_revision(run, member, since)
+  local first = evidence.first(run:select("applied", nil, member), since)
+  for _, reply in ipairs(run:select("return", { member = member })) do
+    local is_earlier = not first or reply.time < first.time
+    if reply.revision and reply.time >= since and is_earlier then first = reply end
+  end
+  return first and first.revision
+end
+
 ---@param run table
 ---@param member string
 ---@return number? time at which it resumed a compaction, if it then had a lower revision than the compacted one
 local function resumed_behind(run, member)
   local finding = run.finding
   for _, line in ipairs(run:select("log", RESUMED, member)) do
-    local revision = tonumber(line.text:match(RESUMED .. "%D*(%d+)"))
-    local state = evidence.first(run:select("applied", nil, member), line.time)
-    -- A client's reply can precede Faultline's own poll.
-    local has_shown = finding.member == member and finding.expected_revision == revision
+    local compacted = tonumber(line.text:match(RESUMED .. "%D*(%d+)"))
+    local shown = first_revision(run, member, line.time)
+    local is_in_finding = finding.member == member and finding.expected_revision == compacted
       and evidence.is_first_sign(run, line.time)
-    if has_shown or state and state.revision < revision then return line.time end
+    if is_in_finding or shown and shown < compacted then return line.time end
   end
 end
 
