@@ -151,6 +151,8 @@ local function probe_watches(audit)
     local records, err = voter.cli:range(KEY, KEY .. "0")
     if records then watch, err = voter.cli:watch(KEY .. "/idle", { rev = records.revision }) end
     if not watch then
+      -- An open watch would keep its stream, and so the stream's token, beyond the token's expiry.
+      for _, opened in ipairs(watches) do opened:cancel() end
       return ("a healthy member opens a watch (%s)"):format(voter.m.name), api.exchange_text("watch", nil, err)
     end
     watches[i] = watch

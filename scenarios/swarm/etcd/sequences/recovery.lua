@@ -106,7 +106,7 @@ local function reuse_address(on, change)
 
   c:isolate(outdated)
   on.absentee = outdated
-  administration.remove(c, replaced)
+  on:must("a removal", c, "remove_member", replaced)
   if replaced.alive then replaced:crash() end
   replaced:wipe()
   replaced:on("ID mismatch", function() has_mismatch = true end)
