@@ -627,6 +627,31 @@ condition("ovsdb", "silent-rejection",
     }, 60)
   end)
 
+local function ignored_snapshot(f)
+  return run_of({ checker = "progress", member = "m2", absent = f.absent }, {
+    log(1, "m2", "starting to add server 543c (543c at tcp:10.0.0.1:6644)"),
+    log(3, "m2", "term 2: elected leader by 2+ of 3 servers"),
+    log(5, "m2", "cluster 4954: installed snapshot on server 543c  up to 2:8"),
+    log(f.time, f.member, "rejecting append_request because previous entry " .. f.entry .. " not in local log "
+      .. "(term mismatch)"),
+  }, 60)
+end
+
+condition("ovsdb", "ignored-snapshot", { time = 59, member = "m1", entry = "2,8" },
+  { time = 6, member = "m3", entry = "2,9" }, ignored_snapshot)
+
+made_up.case("ovsdb: ignored-snapshot stops the cluster only if the others are no quorum", function()
+  local function damage_of(absent)
+    local run = ignored_snapshot { time = 59, member = "m1", entry = "2,8", absent = absent }
+    for _, bug in ipairs(require "ovsdb_bugs") do
+      if bug.id == "ignored-snapshot" then return made_up.damaged(bug.cause(run)) end
+    end
+  end
+  expect(damage_of(nil) == "m1")
+  expect(damage_of("m1") == "m1")
+  expect(damage_of("m3") == "m1 cluster")
+end)
+
 -- The leader m1 serves no write, and only its follower's log shows why.
 local SIGNS_OF_LAG = { { "#697", "Installed remote snapshot" }, { "own-snapshot", "failed to get log: log not found" } }
 for _, sign in ipairs(SIGNS_OF_LAG) do

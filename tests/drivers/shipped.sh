@@ -63,7 +63,7 @@ if grep -q '^ovsdb 3\.1\.' out; then
     gives 1 'known bug silent-rejection' run scenarios/servers/ovsdb/silent-rejection.lua --server ovsdb --fail-fast --jobs 1
     has 'm4  *candidate in term'
     lacks '^cause: '
-    for bug in compaction-while-joining failed-append unsynced-start; do
+    for bug in compaction-while-joining failed-append ignored-snapshot unsynced-start; do
         gives 1 "known bug $bug" run "scenarios/servers/ovsdb/$bug.lua" --server ovsdb --fail-fast --jobs 1
     done
 

@@ -2,6 +2,9 @@
 
 local REJECTION = "rejecting term %d+ < current term %d+ received in vote_request message from server (%x+)"
 local RECENT = 30 -- The server limits the rate of that line.
+local INSTALLED = "installed snapshot on server (%x+) +up to (%d+):(%d+)"
+local ELECTED = "elected leader by (%d+)%+ of (%d+) servers"
+local LOOP_GAP_MAX = 2 -- Seconds between two rejections, while a leader repeats its snapshot.
 local CRASH_DELAY = 1 -- Seconds between a request and the crash that it causes, on a slow machine.
 local STATUS_AGE_MAX = 5 -- Seconds; the driver's list of voters prints a member's status.
 
@@ -102,13 +105,16 @@ local function first_unanswered(run, rejection)
   end
 end
 
+---@type fun(run: table, member: string): boolean
+local function is_absent(run, member) return (run.finding.absent or ""):find(member .. "%f[%D]") ~= nil end
+
 ---The two members cannot elect either of them. That stops the cluster if a turn or the audit has made them its quorum.
 ---@param run table
 ---@return table? damage
 local function ignored_candidacy(run)
   if not run.finding.step then return nil end
 
-  local function is_connected(member) return member and not (run.finding.absent or ""):find(member .. "%f[%D]") end
+  local function is_connected(member) return member and not is_absent(run, member) end
 
   for _, rejection in ipairs(run:select("log", REJECTION)) do
     local member, candidate = rejection.machine, member_with_id(run, rejection.text:match(REJECTION))
@@ -118,12 +124,57 @@ local function ignored_candidacy(run)
   end
 end
 
+---After a snapshot, a follower's log must have the snapshot's last entry.
+---@param run table
+---@return table<string, number> since for each member that has acknowledged a snapshot, and still rejects that entry
+local function members_without_snapshot(run)
+  local since = {}
+  for _, line in ipairs(run:select("log", INSTALLED)) do
+    local id, term, index = line.text:match(INSTALLED)
+    local member = member_with_id(run, id)
+    local pattern = ("previous entry %s,%s not in local log %%(term mismatch%%)"):format(term, index)
+    local rejection = member and not since[member] and last_until(run, "log", pattern, member, run.time)
+    if rejection and rejection.time > math.max(line.time, run.time - LOOP_GAP_MAX) then since[member] = line.time end
+  end
+  return since
+end
+
+---Such a member counts for no commit, so the cluster stops if the others that it can reach are no quorum.
+---@param run table
+---@return table[]? damages
+local function ignored_snapshots(run)
+  local damages, latest = {}, 0
+  local _, unavailable_count = (run.finding.absent or ""):gsub("m%d+", "")
+  for member, since in pairs(members_without_snapshot(run)) do
+    table.insert(damages, { member = member, since = since })
+    latest = math.max(latest, since)
+    if not is_absent(run, member) then unavailable_count = unavailable_count + 1 end
+  end
+  if not damages[1] then return nil end
+  table.sort(damages, function(a, b) return a.member < b.member end)
+
+  local election = table.remove(run:select("log", ELECTED))
+  if election then
+    local needed, voter_count = election.text:match(ELECTED)
+    if voter_count - unavailable_count < tonumber(needed) then
+      table.insert(damages, { cluster = true, since = latest })
+    end
+  end
+  return damages
+end
+
 return {
   {
     id = "silent-rejection", title = "A candidate of an older term gets no reply, and so never learns the newer term",
     reproductions = { "silent-rejection.lua" },
     symptoms = { "progress: mN serves no write*" },
     scopes = { "cluster" }, cause = ignored_candidacy,
+  },
+  {
+    id = "ignored-snapshot", title = "A follower ignores a snapshot that conflicts with its log, and never catches up",
+    reproductions = { "ignored-snapshot.lua" },
+    symptoms = { "progress: mN serves no write*", "expect: *a healed cluster removes a member*" },
+    scopes = { "member", "cluster" }, cause = ignored_snapshots,
   },
   {
     id = "compaction-while-joining", title = "A member that is told to compact while it joins crashes",
