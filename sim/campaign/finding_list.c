@@ -96,8 +96,8 @@ static void print_damage(FILE *out, const struct check_finding *record)
     if (damaged && since) {
         char when[32];
         campaign_text_time((uint64_t)since->number, when);
-        fprintf(out, "    in that run, the bug has damaged %.*s since %s\n", (int)damaged->bytes.size,
-                (const char *)damaged->bytes.data, when);
+        fprintf(out, "    in that run, the bug damaged %.*s at %s, and excuses later failures about it\n",
+                (int)damaged->bytes.size, (const char *)damaged->bytes.data, when);
     }
 }
 

@@ -35,7 +35,7 @@ test_case "the cluster, and the time of a damage"
 write_case 'sleep(2*s); expect(false)'
 explains '{ cluster = true, since = run.time }'
 has 'checking stopped'
-has '^    in that run, the bug has damaged the cluster since '
+has '^    in that run, the bug damaged the cluster at '
 misses '{ cluster = true, since = run.time + 1e-6 }'
 misses '{ member = "m1", since = 0 }'
 misses '{}'

@@ -18,7 +18,7 @@ test_case "a start between a snapshot and the power loss"
 on_etcd 1 'known bug #22340' run start-before-power-loss.lua --fail-fast --jobs 1
 seed=$(sed -n 's/^scenario ".*", seed //p' out | head -n 1)
 is_named '#22340' start-before-power-loss.lua --seed "$seed"
-has '^    in that run, the bug has damaged m[123] since '
+has '^    in that run, the bug damaged m[123] at '
 lacks 'checking stopped'
 
 # afterwards STATUS PATTERN CODE
