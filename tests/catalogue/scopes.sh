@@ -43,7 +43,7 @@ misses '{}'
 test_case "a member"
 write_case "$lose_key"
 explains '{ { key = "other", since = 0 }, { member = "m1", since = 0 } }'
-has 'damaged m1 since'
+has 'damaged m1 at '
 lacks 'checking stopped'
 misses '{ member = "m2", since = 0 }'
 misses '{ member = "abc", since = 0 }'
