@@ -42,7 +42,7 @@ void report_explanation_moment(const struct explanation *explanation, char out[S
     } else if (explanation->is_certain) {
         (void)snprintf(out, SCRIPT_TEXT_MAX,
                        "The script and its faults always lead to the violation: %" PRIu32 " of %" PRIu32
-                       " continuations from time 0 fail.",
+                       " runs with other timings fail.",
                        rise->rate.failed, rise->rate.runs);
     } else {
         (void)snprintf(out, SCRIPT_TEXT_MAX,

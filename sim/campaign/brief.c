@@ -310,8 +310,8 @@ static void print_bug_count(FILE *out, const struct campaign *campaign)
     const struct script_bugs *bugs = campaign->options->bugs;
     if (bugs && bugs->count > 0) {
         fprintf(out,
-                "known bugs of this version: %zu, which break %zu of these claims; see the report or list "
-                "--bugs\n",
+                "known bugs of this version: %zu; in other runs, they can break %zu of these claims. See the "
+                "report, or list --bugs\n",
                 bugs->count, campaign_claims_with_bugs(campaign));
     }
 }
@@ -420,8 +420,8 @@ static void print_plain_exemptions(FILE *out, size_t weakened_count, uint64_t ex
                         weakened_count == 1 ? "check was" : "checks were");
     }
     if (exit_count > 0) {
-        sim_text_append_item(text, sizeof text, ", and ", "%" PRIu64 " %s allowed", exit_count,
-                             exit_count == 1 ? "exit of a process was" : "exits of processes were");
+        sim_text_append_item(text, sizeof text, ", and ", "%" PRIu64 " %s, as the scenarios allow", exit_count,
+                             exit_count == 1 ? "process exited" : "processes exited");
     }
     if (text[0] != '\0') {
         fprintf(out, "exemptions: %s; -v says why\n", text);

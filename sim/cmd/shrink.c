@@ -11,6 +11,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/workers/cpu_count.h"
 #include "sim/campaign/workers/memory_fit.h"
@@ -186,13 +187,12 @@ static void print_scenario(const struct shrinking *shrinking, const struct scrip
     fputs(shrink->text, out);
 }
 
-static bool write_scenario(const struct shrinking *shrinking, const struct script_scenario *scenario,
-                           const struct campaign_shrink *shrink)
+static bool write_scenario(const struct shrinking *shrinking, const char *text)
 {
     FILE *out = shrinking->output ? sim_guard_open(shrinking->output, "wb") : stdout;
     bool is_good = out != NULL;
     if (out) {
-        print_scenario(shrinking, scenario, shrink, out);
+        fputs(text, out);
         is_good = ferror(out) == 0;
         is_good = (out == stdout ? fflush(out) : fclose(out)) == 0 && is_good;
     }
@@ -296,8 +296,15 @@ static int shrink_unit(const struct shrinking *shrinking, const struct campaign_
     clear_progress();
     int status = explain(shrinking, unit->scenario, &shrink);
     if (shrink.end == CAMPAIGN_SHRUNK) {
-        status = write_scenario(shrinking, unit->scenario, &shrink) ? status : CMD_UNJUDGED;
-        print_timeline(&options, shrink.text, stderr);
+        struct campaign_text_stream stream;
+        print_scenario(shrinking, unit->scenario, &shrink, campaign_text_open(&stream));
+        char *text = campaign_text_close(&stream);
+        if (!write_scenario(shrinking, text)) {
+            status = CMD_UNJUDGED;
+        }
+        print_timeline(&options, text, stderr); /* With its comments, so that the line numbers are the file's. */
+        free(text);
+
         print_figures(&shrink, real_ns, options.limit_ns, stderr);
         fprintf(stderr, "\n");
         print_rate("", &shrink, options.seed, stderr);

@@ -21,6 +21,7 @@ gives 1 '^history: ' run "$here/random-faults.lua" --fail-fast --jobs 1
 seed=$(sed -n 's/^scenario .*, seed //p' out)
 gives 1 '^\(9.\|100\) of 100 other seeds also fail; without the faults, 0 of 20' shrink last --jobs 1 --time 10min -o small.lua
 has 'c:await_leader { other_than = leader1 }' small.lua
+has " $(grep -n 'other_than = leader1' small.lua | sed 's/:.*//; q')  local leader2 = " # The timeline has the file's lines.
 has '^    cli.:get("k.")$' small.lua
 lacks 'c:load\|c\[\|spawn\|sleep([0-9]*\.' small.lua
 gives 1 '^history: ' run small.lua --seed "$seed"
