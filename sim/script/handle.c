@@ -13,11 +13,17 @@
 #include <assert.h>
 #include <stdio.h>
 
-/* A task's lone `false`, which the script may still read. The run's arena owns it. */
+/* A task's lone `false`, which the script may still read. The run's arena owns it.
+ *
+ * A script may also await a worker only to assert its effects afterwards. The worker's `false` is then no failed
+ * check, unless its function returns a comparison. */
 struct script_false_result {
     struct script_false_result *next;
     struct script_place place;
     bool is_read;
+    bool is_comparison;
+    bool is_awaited;
+    uint64_t assertion_count; /* Of the run, when the script first awaited the task. */
 };
 
 /* Once the task has returned, the object's user value is its thread, whose stack holds the results. */
@@ -74,7 +80,10 @@ void script_handle_finish(struct script_run *run, struct script_task *task, bool
 void script_handle_note_false(struct script_run *run, const struct script_task *task)
 {
     struct script_false_result *result = base_arena_alloc(run->arena, sizeof *result);
-    *result = (struct script_false_result){.next = run->false_results, .place = task->place};
+    *result = (struct script_false_result){
+        .next = run->false_results,
+        .place = task->place,
+        .is_comparison = script_returns_comparison(task->place.source, task->function_line)};
     run->false_results = result;
     handle_of(run, task)->false_result = result;
 }
@@ -83,7 +92,9 @@ const struct script_place *script_handle_unread_false(const struct script_run *r
 {
     const struct script_place *first = NULL;
     for (const struct script_false_result *result = run->false_results; result; result = result->next) {
-        if (!result->is_read) {
+        bool are_effects_asserted = result->is_awaited && run->expects > result->assertion_count;
+        bool is_worker = are_effects_asserted && !result->is_comparison;
+        if (!result->is_read && !is_worker) {
             first = &result->place;
         }
     }
@@ -146,8 +157,12 @@ static int end_await(lua_State *lua, int status, lua_KContext context)
     (void)status;
     (void)context;
     const struct handle_object *handle = script_object_at(lua, 1, &script_handle_class);
-    if (handle->false_result && !script_result_is_discarded(lua, "await")) {
-        handle->false_result->is_read = true;
+    struct script_false_result *result = handle->false_result;
+    if (result && !script_result_is_discarded(lua, "await")) {
+        result->is_read = true;
+    } else if (result && !result->is_awaited) {
+        result->is_awaited = true;
+        result->assertion_count = script_run_check(lua, "handle:await")->expects;
     }
     return push_results(lua);
 }

@@ -36,6 +36,25 @@ after 0 't:await()
 after 0 't:await()
     expect(t:await() == false)'
 
+after 2 't:await()
+    expect(c:leader())'
+
+# worker STATUS STATEMENTS: they follow the spawn of the task `t`, whose false is no comparison.
+worker() {
+    test_case "a worker: $2"
+    runs "$1" '' "c:await_healthy()
+        local count = 0
+        local t = spawn(function() sleep(1) count = count + 1 return false end)
+        $2" 'strict = true,'
+    [ "$1" = 0 ] || has "$discarded"
+}
+worker 0 't:await()
+    expect(count == 1)'
+worker 2 'expect(count == 0)
+    t:await()'
+worker 2 'sleep(2)
+    expect(count == 1)'
+
 test_case "a true result, no result and a failed request may be discarded"
 runs 0 held "c:await_healthy() expect(c:client():put('k', 'v'))
     spawn(function() return true end):await()

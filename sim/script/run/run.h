@@ -54,6 +54,7 @@ struct script_task {
     bool has_only_output;  /* A callback for a line of output, which has not waited for anything else yet. */
     uint64_t known_losses; /* See assertions.c. */
     uint32_t known_workloads; /* Likewise. */
+    uint32_t function_line;   /* On which its function begins; 0 for a C function. */
     bool is_in_scenario;      /* Its function is the scenario's, and not Faultline's own. */
     struct {
         size_t first, first_of_line;

@@ -54,18 +54,20 @@ static void make_ready(struct script_run *run, struct script_task *task)
 }
 
 /* Whether the function at `index` is written in one of the scenario's files. */
-static bool is_in_scenario(lua_State *lua, int index)
+static bool is_in_scenario(lua_State *lua, int index, uint32_t *first_line)
 {
     lua_Debug function;
     lua_pushvalue(lua, index);
     (void)lua_getinfo(lua, ">S", &function);
+    *first_line = function.linedefined > 0 ? (uint32_t)function.linedefined : 0;
     return script_source_named(script_state_of(lua)->sources, function.source) != NULL;
 }
 
 struct script_task *script_run_spawn(lua_State *lua, struct script_run *run, int count)
 {
     struct script_task *task = run->free_tasks;
-    bool is_scenarios = is_in_scenario(lua, -count - 1);
+    uint32_t function_line = 0;
+    bool is_scenarios = is_in_scenario(lua, -count - 1, &function_line);
     lua_State *thread = lua_newthread(lua);
     int reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     if (!lua_checkstack(thread, count + 1)) {
@@ -81,6 +83,7 @@ struct script_task *script_run_spawn(lua_State *lua, struct script_run *run, int
                                  .reference = reference,
                                  .number = ++run->spawned,
                                  .arguments = count,
+                                 .function_line = function_line,
                                  .is_in_scenario = is_scenarios,
                                  .place = run->start};
     task->wait.task = task;

@@ -130,3 +130,33 @@ bool script_result_is_discarded(lua_State *lua, const char *method)
 {
     return find_use(lua, method, false) == SCRIPT_RESULT_IGNORED;
 }
+
+static bool contains_comparison(const struct script_node *statement)
+{
+    for (const struct script_node *node = statement; node; node = script_node_after(node, statement)) {
+        if (script_node_is_comparison(node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool script_returns_comparison(const struct script_source *source, uint32_t function_line)
+{
+    if (!source || !source->tree) {
+        return false;
+    }
+
+    const struct script_node *root = source->tree->root;
+    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
+        if (node->kind != SCRIPT_NODE_RETURN) {
+            continue;
+        }
+
+        const struct script_node *function = script_node_function(node);
+        if (function && function->line == function_line && contains_comparison(node)) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -14,5 +14,7 @@ enum script_result_use {
 enum script_result_use script_result_use_of(lua_State *lua, const char *method);
 /* Whether the call is a statement, also by way of functions that return its result. `local _ = …` is none. */
 bool script_result_is_discarded(lua_State *lua, const char *method);
+/* Whether a function that begins on that line has a comparison in one of its own return statements. */
+bool script_returns_comparison(const struct script_source *source, uint32_t function_line);
 
 #endif
