@@ -337,8 +337,8 @@ case("a checkpoint overtakes a renewal only while that is held", function()
 end)
 
 case("a rejected write is replayed only if no later one was stored", function()
-  local function matches(crashed_at)
-    return causes.rejected_write_replayed(run_of({ member = "m1", other_member = "m1" }, {
+  local function matches(crashed_at, checker)
+    return causes.rejected_write_replayed(run_of({ checker = checker, member = "m1", other_member = "m1" }, {
       event(1, "c1", "invoke", { reply = { time = 2.01, revision = 5 } }),
       event(2.01, "c1", "return", { member = "m1", revision = 5 }), log(2, "m1", "failed to apply request: no space"),
       log(2.01, "m1", "alarm disarmed"), event(2.02, "c1", "return", { member = "m1", revision = 6 }),
@@ -346,7 +346,31 @@ case("a rejected write is replayed only if no later one was stored", function()
     }))
   end
   expect(matches(2.05))
+  expect(not matches(2.05, "watch"))
   expect(not matches(3))
+end)
+
+case("renewals are misdirected only while they keep one connection busy", function()
+  local function matches(f)
+    local events = {
+      leads(1, "m2", 2), event(2, f.named or "m2", "fault", { fault = "lookups of its name get a wrong address" }),
+      event(4, f.named or "m2", "fault", { fault = "lookups of its name work again" }),
+      event(2, "c1", "invoke", { request_name = "Grant", reply = { time = 2.1, member = f.member or "m1" } }),
+    }
+    for time = f.first or 3, 39, f.period or 3 do
+      local reply = { time = time + 1, status_name = time == f.success and "ok" or "timeout" }
+      table.insert(events, event(time, "c1", "invoke", { request_name = "KeepAlive", reply = reply }))
+    end
+    table.insert(events, f.later)
+    return causes.misdirected_renewals(run_of({ member = "m1" }, events, 40))
+  end
+  expect(matches {})
+  expect(not matches { named = "m3" })
+  expect(not matches { member = "m3" })
+  expect(not matches { first = 12 })
+  expect(not matches { period = 9 })
+  expect(not matches { success = 15 })
+  expect(not matches { later = event(20, "m1", "restart") })
 end)
 
 case("a process has cached the hash of revision 0", function()
@@ -423,6 +447,7 @@ case("a wrong store spreads with its snapshots, until a snapshot repairs it", fu
   expect(damage_of(8) == "m1")
   expect(damage_of(9) == "")
   expect(damage_of(9, event(2.2, "c1", "return", { member = "m1", revision = 8 })) == "m1")
+  expect(damage_of(9, event(2.2, "c1", "return", { member = "m1", revision = 0 })) == "")
   expect(damage_of(9, event(2.2, "c1", "return", { member = "m2", revision = 8 })) == "")
   expect(damage_of(9, event(2.7, "c1", "return", { member = "m1", revision = 8 })) == "")
   expect(damage_of(8, snapshot(3, "m1", "m2")) == "m1 m2")

@@ -393,6 +393,11 @@ local bugs = {
     breaks = { "several.at-once" },
   },
   {
+    id = "misdirected-renewals", title = "A follower keeps forwarding renewals to a wrong address of the leader",
+    link = report "misdirected-renewals", symptoms = { "progress: *serves no lease*" },
+    cause = causes.misdirected_renewals, reproductions = { "misdirected-renewals.lua" },
+  },
+  {
     id = "previous-value-race", title = "A watch's first events lack their previous values",
     link = report "previous-value-race", symptoms = { "watch: previous value missing" },
     cause = causes.event_before_watch_options, reproductions = { "previous-value-race.lua" },

@@ -396,8 +396,23 @@ def renewal_behind_checkpoint(cluster: Cluster) -> str:
     return f"{len(renewed - alive)} of {len(renewed)} leases are gone 4 s after a renewal for 312 s"
 
 
+def misdirected_renewals(cluster: Cluster) -> str:
+    """A relay that sends new connections to another member stands in for a wrong address."""
+    leader, follower, other = cluster.leader_first()
+    lease = cluster.call(leader, "lease/grant", TTL=300)["ID"]
+    relay, right_target = cluster.relays[leader], cluster.relays[leader].target
+    time.sleep(6)  # The follower would otherwise reuse an idle connection to the leader.
+    relay.target = cluster.relays[other].target
+    cluster.ask(follower, "lease/keepalive", ID=lease)
+    relay.target = right_target
+
+    counts = [sum("TTL" in cluster.ask(member, "lease/keepalive", ID=lease) for _ in range(10))
+              for member in (follower, other)]
+    return f"of 10 renewals, {counts[0]} succeeded through that follower, and {counts[1]} through the other"
+
+
 def main() -> None:
-    with_relays = (denied_lease, renewal_by_deposed_leader, auth_during_snapshot)
+    with_relays = (denied_lease, renewal_by_deposed_leader, auth_during_snapshot, misdirected_renewals)
     flags = {"false-corruption-alarm": ["--corrupt-check-time=1s", "--compaction-batch-limit=1"],
              "renewal-behind-checkpoint": ["--election-timeout=9000", "--heartbeat-interval=900"],
              "compaction-at-zero": ["--experimental-corrupt-check-time=1s"],

@@ -44,7 +44,6 @@ struct kept {
     int64_t ttl_s;          /* That a reply confirms. */
     uint64_t lease_id;      /* That a request names, or a reply confirms; else 0. */
     uint64_t member_id;     /* That a request names; else 0. */
-    int64_t revision;       /* In the header of a reply; else 0. */
     int64_t compact_revision;
     struct wire_auth_change *permission;
 };
@@ -157,15 +156,6 @@ static void keep_request(struct script_evidence *evidence, struct kept *kept,
     }
 }
 
-static void keep_reply(struct kept *kept, const struct wire_response *reply)
-{
-    kept->revision = reply->revision;
-    if (reply->ttl_s > 0) {
-        kept->lease_id = (uint64_t)reply->lease;
-        kept->ttl_s = reply->ttl_s;
-    }
-}
-
 /* Most events are messages, and their fields say everything. Their lines are made only if a finding needs them. */
 static bool is_printed_later(enum sim_event_kind kind)
 {
@@ -222,8 +212,9 @@ static void take(void *context, const struct sim_event *event)
     }
     if (event->kind == SIM_EVENT_INVOKE && recorder->asked) {
         keep_request(evidence, kept, recorder->asked);
-    } else if (event->kind == SIM_EVENT_RETURN && recorder->answer) {
-        keep_reply(kept, recorder->answer);
+    } else if (event->kind == SIM_EVENT_RETURN && recorder->answer && recorder->answer->ttl_s > 0) {
+        kept->lease_id = (uint64_t)recorder->answer->lease;
+        kept->ttl_s = recorder->answer->ttl_s;
     } else if (event->kind == SIM_EVENT_CONFIGURATION && recorder->configuration) {
         kept->configuration = base_arena_alloc(&evidence->arena, sizeof *kept->configuration);
         *kept->configuration = *recorder->configuration;
@@ -406,9 +397,6 @@ static void push_event(lua_State *lua, const struct sim_recorder *recorder, cons
     }
     script_field_id(lua, "lease_id", kept->lease_id);
     script_field_id(lua, "target_id", kept->member_id);
-    if (kept->revision != 0) {
-        script_field_integer(lua, "revision", kept->revision);
-    }
     if (kept->compact_revision != 0) {
         script_field_integer(lua, "compact_revision", kept->compact_revision);
     }

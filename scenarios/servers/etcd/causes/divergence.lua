@@ -269,6 +269,8 @@ end
 -- The member rejected writes for lack of space, and had stored no later write when it restarted without the alarm. As
 -- above, its revisions then contradict those that clients have seen.
 function causes.rejected_write_replayed(run)
+  if run.finding.checker == "watch" then return nil end -- Its revisions are those of events, and not the store's.
+
   local rejections = run:select("log", "failed to apply request.*no space")
   for _, rejection in ipairs(rejections) do
     local member = rejection.machine

@@ -16,6 +16,9 @@ local CHECKPOINT_DELAY = 1.5 -- Until that record is applied, at most.
 local EXTENSION_MAX = 5 -- A new leader adds its election timeout to each lease.
 local PENDING_REVOKES_MAX = 16
 local MISDIRECTION_MAX = 10 -- For so long, a wrong address of the leader explains a lookup.
+local WRONG_ADDRESS = "lookups of its name get a wrong address"
+local NAME_CACHE = 5 -- For so long, a member may still use an address after its repair.
+local PEER_IDLE_MAX = 5 -- After that time, a member closes an idle connection from a peer.
 local RESUME_RACE = 0.5 -- The interval of the expiry scan, so only the first one after a pause counts.
 
 ---@param run table
@@ -426,8 +429,42 @@ end
 -- A follower then forwards the lookup to a member that does not lead.
 ---@type fun(run: table, leader: integer): boolean
 local function is_name_misdirected(run, leader)
-  local change = last(run:select("fault", { fault = "lookups of its name get a wrong address" }, leader))
+  local change = last(run:select("fault", { fault = WRONG_ADDRESS }, leader))
   return change ~= nil and evidence.is_recent(run, change, MISDIRECTION_MAX)
+end
+
+---A call without a reply does not show its member, so this takes the one that its client has last heard from.
+---@param run table
+---@param member string
+---@return number time from which renewals through that member have failed without an idle period
+local function renewals_failing_since(run, member)
+  local member_of, since, last_failure = {}, run.time, -math.huge
+  for _, call in ipairs(run:select("invoke")) do
+    local reply = call.reply or { time = run.time }
+    member_of[call.machine] = reply.member or member_of[call.machine]
+    if call.request_name == "KeepAlive" and member_of[call.machine] == member then
+      if reply.status_name == "ok" then
+        last_failure = -math.huge
+      else
+        if call.time - last_failure > PEER_IDLE_MAX then since = call.time end
+        last_failure = math.max(last_failure, reply.time)
+      end
+    end
+  end
+
+  if run.time - last_failure > PEER_IDLE_MAX then return math.huge end
+  return since
+end
+
+-- A follower reuses a connection to the wrong member until that has been idle. Its restart or a new leader ends that.
+function causes.misdirected_renewals(run)
+  local member, election = run.finding.member, last(leaders.elections(run))
+  local change = election and last(run:select("fault", { fault = WRONG_ADDRESS }, election.machine))
+  if not (member and change) or member == election.machine then return false end
+
+  local repair = first(run:select("fault", { fault = "lookups of its name work again" }, election.machine), change.time)
+  local misdirected_until = (repair and repair.time or run.time) + NAME_CACHE
+  return math.max(started(run, member), election.time, renewals_failing_since(run, member)) <= misdirected_until
 end
 
 -- The value is Go's largest duration, which a lessor reports only while it is not the primary.

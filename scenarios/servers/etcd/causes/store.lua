@@ -117,7 +117,7 @@ local function first_revision(run, member, since)
   local first = evidence.first(run:select("applied", nil, member), since)
   for _, reply in ipairs(run:select("return", { member = member })) do
     local is_earlier = not first or reply.time < first.time
-    if reply.revision and reply.time >= since and is_earlier then first = reply end
+    if reply.revision > 0 and reply.time >= since and is_earlier then first = reply end
   end
   return first and first.revision
 end
