@@ -207,6 +207,18 @@ case("a former leader renews leases only until its stall ends", function()
   expect(not causes.no_leadership_check(renewed_at(8.1, 19)))
   expect(not causes.no_leadership_check(renewed_at(7.9, 12)), "the successor is early by its own count")
   expect(not causes.renewal_by_deposed_leader(renewed_at(7.9, 19)), "later versions check their leadership")
+
+  local function held_from(time)
+    local run = run_of({ lease = "ab", ttl = 15, renewal_member = "m1", renewal_sent_at = 7.9 }, {
+      leads(1, "m1", 2), confirms(1.5, "m1", "Grant"), event(2, "m1", "fault", { span = 4 }), leads(3, "m2", 3),
+      event(3.1, "m1", "role", { role_name = "follower", term = 3 }), revokes(19, "m2", "leader"),
+      event(time, "m1", "fault", { span = 2, stack = "raft.(*MemoryStorage).Entries\nraft.(*node).run" }),
+    }, 20)
+    return causes.renewal_by_deposed_leader(run)
+  end
+  expect(held_from(6))
+  expect(not held_from(7), "the server has had time to hear of the step-down")
+  expect(not held_from(5), "the hold has ended")
 end)
 
 case("a follower's lessor counts down a lease that was granted after its term", function()
@@ -913,6 +925,21 @@ case("a member's log shows the rejection of a transaction whose client gave up",
   expect(not matches(48, 0))
 end)
 
+case("a transaction in flight was rejected only if its member has compacted the revision", function()
+  local function matches(compacted, member, client)
+    local operations = { op("get", "1s", { revision = 27 }), op("put", "1s") }
+    local finding = { checker = "watch", member = "m1", client = client, key = operations[2].key, witness = {} }
+    return causes.diverging_transaction(run_of(finding, {
+      event(2, "c2", "invoke", { request_name = "Kv", operations = operations }),
+      event(8, "m1", "commit"), event(8, "m2", "commit"), log(9, member, "compact tree index " .. compacted),
+    }))
+  end
+  expect(matches(28, "m1", "c2"))
+  expect(not matches(27, "m1", "c2"))
+  expect(not matches(28, "m2", "c2"))
+  expect(not matches(28, "m1", "c3"))
+end)
+
 case("a warning panics only without a logger", function()
   local function matches(receiver)
     local frame = log(10, "m1", ("go.uber.org/zap.(*Logger).check(%s, 0x1)"):format(receiver))
@@ -1054,6 +1081,11 @@ case("a lease expires during its renewal only if it falls due while that is dela
   end
   expect(matches(6.9, 8))
   expect(matches(6.9, 8, revokes(7.2, "m1", "leader")))
+  local function revocation(status)
+    return event(8.1, "c1", "invoke", { request_name = "Revoke", lease_id = "ab", reply = { status_name = status } })
+  end
+  expect(matches(6.9, 8, revokes(7.2, "m1", "leader"), revocation "lease not found"))
+  expect(not matches(6.9, 8, revokes(7.2, "m1", "leader"), revocation "ok"))
   expect(not matches(4, 5))
   expect(not matches(7.1, 7.11))
   expect(not matches(7.3, 8, revokes(7.2, "m1", "leader")))

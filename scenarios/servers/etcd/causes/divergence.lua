@@ -14,6 +14,7 @@ local causes = {}
 local WINDOW = 15
 local CHANGE_TIME = 7 -- etcd refuses a change of members for 5 s after the last one, and no client reads meanwhile.
 local REPLY_CHECKERS = { history = true, monotone = true, durability = true, store = true, watch = true, lease = true }
+local COMPACTED = "compact tree index%D*(%d+)"
 local COMMIT_DELAY_MAX = 0.15 -- etcd commits its database every 100 ms.
 
 ---@param a string
@@ -238,6 +239,23 @@ local function rejected_in_log(run, call)
   end
 end
 
+---A watch can show the difference before the rejection has reached its client, and etcd does not log that one.
+---@param run table
+---@param call table
+---@return table? rejected a copy of the call, if its member has compacted the revision that it reads
+local function rejected_in_flight(run, call)
+  local member = run.finding.member
+  if call.reply or call.machine ~= run.finding.client then return nil end
+
+  local line = last(run:select("log", COMPACTED, member))
+  for _, op in ipairs(line and call.operations or {}) do
+    if op.kind == "get" and op.revision > 0 and op.revision < tonumber(line.text:match(COMPACTED)) then
+      local reply = { time = math.max(line.time, call.time), member = member, unknown = 0 }
+      return setmetatable({ reply = reply }, { __index = call })
+    end
+  end
+end
+
 -- The member that served the transaction rejected it, and the others applied its writes.
 function causes.diverging_transaction(run)
   local rejected = {}
@@ -245,7 +263,9 @@ function causes.diverging_transaction(run)
     local status = call.reply and call.reply.status_name
     if writes_beside_reads(call.operations or {})[1] then
       local candidate = call
-      if status ~= "compacted" and status ~= "future revision" then candidate = rejected_in_log(run, call) end
+      if status ~= "compacted" and status ~= "future revision" then
+        candidate = rejected_in_log(run, call) or rejected_in_flight(run, call)
+      end
       if candidate and is_recent_divergence(run, candidate) then rejected[#rejected + 1] = candidate end
     end
   end

@@ -37,11 +37,23 @@ end
 local function grant_of(run) return confirmed(run, "Grant")[1] end
 
 ---@param run table
----@return table[] proposals to revoke the lease of the failure; none if a client has asked for that
+---@return number? time of a client's first revocation of the finding's lease, or math.huge; nil if one may have worked
+local function first_refused_revocation(run)
+  local calls = run:select("invoke", { request_name = "Revoke", lease_id = run.finding.lease })
+  for _, call in ipairs(calls) do
+    if not (call.reply and call.reply.status_name == "lease not found") then return nil end
+  end
+  return calls[1] and calls[1].time or math.huge
+end
+
+---@param run table
+---@return table[] proposals to revoke the lease of the failure that no client can have asked for
 local function expiries(run)
-  local lease = run.finding.lease
-  if run:select("invoke", { request_name = "Revoke", lease_id = lease })[1] then return {} end
-  return run:select("revocation", { lease_id = lease })
+  local asked_at, proposals = first_refused_revocation(run) or -math.huge, {}
+  for _, proposal in ipairs(run:select("revocation", { lease_id = run.finding.lease })) do
+    if proposal.time < asked_at then table.insert(proposals, proposal) end
+  end
+  return proposals
 end
 
 ---@param run table
@@ -208,25 +220,21 @@ end
 ---The real leader revokes the lease, or reports its remaining time, correctly by the renewals that it has seen.
 ---@param run table
 ---@param deposed? string the member that acknowledged the last renewal
+---@param missed_from? number time from which the real leader saw no renewal, although that member seemed to follow it
 ---@return boolean
-local function has_missed_renewal(run, deposed)
+local function has_missed_renewal(run, deposed, missed_from)
   local finding = run.finding
   if not deposed then return false end
   if finding.rule == "remaining time too short" then
     local election = last(leaders.elections(run), finding.sent_at)
-    return election.machine ~= deposed and run.time + finding.remaining + 1 >= deadline_under(run, election)
+    return election.machine ~= deposed
+      and run.time + finding.remaining + 1 >= deadline_under(run, election, missed_from)
   end
   local proposal = last(expiries(run))
   if not proposal or proposal.machine == deposed or proposal.role_name ~= "leader" then return false end
+  local election = last(leaders.elections(run, proposal.machine), proposal.time)
   return not leaders.lost_election(run, proposal.machine, proposal.time)
-    and proposal.time >= deadline_under(run, last(leaders.elections(run, proposal.machine), proposal.time))
-end
-
--- A leader that had just been deposed acknowledged the renewal, perhaps after a pause.
-function causes.renewal_by_deposed_leader(run)
-  local finding = run.finding
-  if finding.rule == "lease renewed after its revocation in an old term" then return has_missed_revocation(run) end
-  return has_missed_renewal(run, leaders.stale(run, finding.renewal_member, finding.renewal_sent_at + TRANSIT))
+    and proposal.time >= deadline_under(run, election, missed_from)
 end
 
 ---Raft steps down in its own goroutine, but the loop that would demote the lessor waits for the disk.
@@ -240,6 +248,28 @@ local function has_renewed_during_stall(run)
   if not step_down then return false end
 
   return evidence.running_time(run, member, step_down.time, sent_at) == 0 and has_missed_renewal(run, member)
+end
+
+---While Raft's goroutine is held, the server's loop still ticks, and so takes the shortcut as if it led.
+---@param run table
+---@return boolean has_renewed that goroutine was held before the server's loop could have heard of the step-down
+local function has_renewed_beside_held_raft(run)
+  local member, sent_at = run.finding.renewal_member, run.finding.renewal_sent_at
+  local election = member and sent_at and leaders.lost_election(run, member, sent_at)
+  local step_down = election and first(run:select("role", nil, member), election.time + 1e-9)
+  local hold = step_down and last(run:holds(member, "(*node).run"), sent_at)
+  if not hold or hold.time + hold.span < sent_at then return false end
+
+  local is_unaware = evidence.running_time(run, member, step_down.time, hold.time) <= TRANSIT
+  return is_unaware and has_missed_renewal(run, member, step_down.time)
+end
+
+-- A leader that had just been deposed acknowledged the renewal, perhaps after a pause.
+function causes.renewal_by_deposed_leader(run)
+  local finding = run.finding
+  if finding.rule == "lease renewed after its revocation in an old term" then return has_missed_revocation(run) end
+  return has_missed_renewal(run, leaders.stale(run, finding.renewal_member, finding.renewal_sent_at + TRANSIT))
+    or has_renewed_beside_held_raft(run)
 end
 
 ---@param run table
@@ -389,7 +419,7 @@ local function expired_during_renewal(run)
   local finding = run.finding
   local sent, returned = finding.renewal_sent_at, finding.renewal_returned_at
   if not returned or returned - sent < DELAY_MIN then return false end
-  if run:select("invoke", { request_name = "Revoke", lease_id = finding.lease })[1] then return false end
+  if not first_refused_revocation(run) then return false end
 
   local election = last(leaders.elections(run), returned)
   local due = election and election.time <= sent and grant_of(run) and deadline_under(run, election, returned)
