@@ -45,7 +45,7 @@ test_case "clients log in again after a restore"
 on_etcd 0 '1 held' "$@" 'simple tokens'
 
 test_case "a corruption alarm excuses a late lease, but only while it lasts"
-on_etcd 0 'count again from a fault: a corruption alarm' "$@" 'an alarm' --param alarm=CORRUPT
+on_etcd 0 'restarts after a fault: a corruption alarm' "$@" 'an alarm' --param alarm=CORRUPT
 on_etcd 1 'lease did not expire' "$@" 'an alarm' --param alarm=CORRUPT --param is_stuck=true
 test_case "a space alarm excuses none"
 on_etcd 1 'lease did not expire' "$@" 'an alarm' --param alarm=NOSPACE --param is_stuck=true

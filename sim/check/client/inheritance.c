@@ -185,8 +185,8 @@ static void inherit_keys(struct check_clients *clients, struct seen_cluster *chi
         if (!is_exact && !is_untouched(clients, child, key)) {
             check_clients_limit(
                 clients, CHECK_STORE_CHECKERS,
-                "a forced cluster may have changed before its first reply, so the first state seen of each "
-                "key with a lease, a recent write or an open one is trusted");
+                "forcing a new cluster may drop recent writes and end leases, so the first value read of "
+                "each such key is not checked");
         } else if (check_state_is_certain(&state)) {
             state.version.until = child->base;
             check_version_inherit(child, key, state.version);

@@ -238,7 +238,7 @@ static void report_late(struct check_clients *clients, const struct seen_request
 /* Without that fault or election, the reply would have been a finding. */
 static void exempt_late(struct check_clients *clients, const struct seen_calm *calm)
 {
-    static const char late[] = "a lease outlasted its TTL and the grace period, which count again from";
+    static const char late[] = "a lease ended late, which is allowed because its countdown restarts after";
     if (calm->state == SEEN_CALM && calm->origin == SEEN_AFTER_ELECTION) {
         check_limit(clients->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(LEASE), "%s an election", late);
     } else if (clients->lease_host.find_disturbance) {
