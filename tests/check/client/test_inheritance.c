@@ -188,7 +188,7 @@ Test(clients_inheritance, a_write_before_the_first_reply_leaves_older_keys_check
     box_get(1, "late", NULL, 0, 0, 5);
     box_get(1, "new", "1", 0, 5, 5);
     box_expect_silence();
-    cr_assert(box_is_exempt("before its first reply"));
+    cr_assert(box_is_exempt("the first value read"));
     box_get(1, "a", NULL, 0, 0, 5);
     box_expect(CHECK_DURABILITY, "acknowledged write lost");
 }
@@ -220,7 +220,7 @@ static bool is_trusted_after_forcing(bool was_read)
     box.now += 2 * SECOND;
     box_get(1, "z", NULL, 0, 0, BACKUP + 1);
     box_expect_silence();
-    return box_is_exempt("before its first reply");
+    return box_is_exempt("the first value read");
 }
 
 Test(clients_inheritance, a_key_of_unknown_state_is_reported_as_trusted)
