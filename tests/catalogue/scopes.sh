@@ -92,6 +92,11 @@ if ! "$etcd" --version | grep -q 'Version: 3\.4'; then # It does not panic there
     has '^  A: t'
 fi
 
+test_case "a wait for health is about the member that does not serve"
+write_case 'c:await_healthy(); c:isolate(c[2]); c:await_healthy { within = 10*s }'
+explains '{ member = "m2", since = 0 }'
+misses '{ member = "m3", since = 0 }'
+
 test_case "an entry without scopes keeps its meaning"
 write_case 'expect(false)'
 catalogue 'return { cluster = true, since = 0 }' 'scopes = nil,'

@@ -52,19 +52,22 @@ static sim_machine_number stand_in_leader(struct sim_world *world)
 
 /* The wait's deadline came first: the scenario fails. */
 static _Noreturn void fail_late_because(lua_State *lua, const struct script_wait *wait, const char *expected,
-                                        const char *cause)
+                                        const char *cause, sim_machine_number member)
 {
     struct script_run *run = script_state_of(lua)->run;
     char members[320];
     char within[32];
     script_cluster_print(run->world, members);
     script_text_duration(wait->within_ns, within);
-    script_fail(lua, "%s: found %s, expected %s within %s%s", wait->what, members, expected, within, cause);
+
+    const char *text = lua_pushfstring(lua, "%s: found %s, expected %s within %s%s", wait->what, members,
+                                       expected, within, cause);
+    script_fail_for_member(lua, member, text);
 }
 
 static _Noreturn void fail_late(lua_State *lua, const struct script_wait *wait, const char *expected)
 {
-    fail_late_because(lua, wait, expected, "");
+    fail_late_because(lua, wait, expected, "", 0);
 }
 
 /* A wait for all live members has succeeded. It has left out any that has ended by itself. */
@@ -300,7 +303,7 @@ static _Noreturn void fail_unled(lua_State *lua, const struct script_wait *wait)
 {
     sim_machine_number member = find_unled(script_state_of(lua)->run->world);
     const char *cause = member != 0 ? lua_pushfstring(lua, "; m%d does not", (int)member) : "";
-    fail_late_because(lua, wait, "one leader that all live members follow", cause);
+    fail_late_because(lua, wait, "one leader that all live members follow", cause, member);
 }
 
 static bool follows_one_leader(struct script_run *run, struct script_wait *wait)
@@ -335,7 +338,8 @@ static _Noreturn void fail_unserved(lua_State *lua, const struct script_wait *wa
     enum base_status status = script_wait_response(wait)->status;
     const char *outcome = status == BASE_OK ? "a late reply" : base_status_text(status);
     fail_late_because(lua, wait, "all live members to serve reads",
-                      lua_pushfstring(lua, "; the last read through m%d got: %s", (int)member, outcome));
+                      lua_pushfstring(lua, "; the last read through m%d got: %s", (int)member, outcome),
+                      member);
 }
 
 static int answered(lua_State *lua, int status, lua_KContext context)
@@ -383,8 +387,9 @@ static int await_founders(lua_State *lua, struct script_wait *wait, uint64_t awa
     healthy->awaits_founders = true;
 
     if (now_ns >= healthy->deadline_ns) {
+        int missing = __builtin_ctzll(awaited) + 1;
         fail_late_because(lua, wait, "`members` to list every founder",
-                          lua_pushfstring(lua, "; m%d is not listed", __builtin_ctzll(awaited) + 1));
+                          lua_pushfstring(lua, "; m%d is not listed", missing), (sim_machine_number)missing);
     }
     return script_wait(lua, script_wait_begin(lua, "c:await_healthy"), now_ns + 100000000, paused);
 }

@@ -365,10 +365,16 @@ _Noreturn void script_fail(lua_State *lua, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
+    script_fail_for_member(lua, 0, text);
+}
+
+_Noreturn void script_fail_for_member(lua_State *lua, sim_machine_number member, const char *text)
+{
     struct script_run *run = script_state_of(lua)->run;
     if (run) {
         check_finding_free(run->failed_expectation);
         run->failed_expectation = NULL;
+        run->overdue_member = member;
     }
     script_reliance_failed(lua, SCRIPT_FAILED_WAIT);
     script_doom(lua, SCRIPT_VIOLATED, "%s", text);
@@ -426,7 +432,14 @@ static bool take_failure(struct script_run *run, struct script_stop *stop)
     if (state->is_doomed && state->doom == SCRIPT_VIOLATED) {
         struct check_finding *finding = run->failed_expectation;
         run->failed_expectation = NULL;
-        violate(run, finding ? finding : finding_of_text(run, run->failure));
+        if (!finding) {
+            finding = finding_of_text(run, run->failure);
+            if (run->overdue_member != 0) {
+                check_finding_number(finding, "member", CHECK_OPERAND_MACHINE, run->overdue_member);
+            }
+        }
+
+        violate(run, finding);
         if (!script_run_is_violated(run) && check_first_known(sim_world_check(run->world))) {
             script_end_after_known(run);
             return true;

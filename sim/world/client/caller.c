@@ -192,7 +192,6 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
     }
     assert(slot < machine->as_client.call_count); /* Answered once. */
     struct sim_call call = machine->as_client.calls[slot];
-    machine->as_client.calls[slot] = machine->as_client.calls[--machine->as_client.call_count];
     const struct wire_response *response = &completion->message->response;
     world->recorder.asked = &call.request->request;
     world->recorder.answer = response;
@@ -203,6 +202,7 @@ static void complete_call(struct sim_world *world, struct sim_machine *machine,
     world->recorder.asked = NULL;
     world->recorder.answer = NULL;
     world->recorder.took_ns = 0;
+    machine->as_client.calls[slot] = machine->as_client.calls[--machine->as_client.call_count];
     sim_activity_call(machine, &call,
                       sim_request_outcome_of(response->status == BASE_OK, completion->is_unknown));
     bool is_operation = call.request->request.kind == WIRE_OPERATION;
@@ -533,6 +533,7 @@ uint64_t sim_client_call_at(struct sim_world *world, sim_machine_number client, 
     machine->as_client.calls[machine->as_client.call_count - 1].call =
         client_call_at(enter(machine), sim_machine_now(machine), endpoint, request);
     machine->as_client.calls[machine->as_client.call_count - 1].is_for_one = true;
+    machine->as_client.calls[machine->as_client.call_count - 1].only_member = member;
     settle(machine);
     return number;
 }

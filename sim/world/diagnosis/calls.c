@@ -189,6 +189,12 @@ void diagnosis_note_endpoints(const struct diagnosis *diagnosis, struct diagnosi
     for (uint32_t slot = 0; slot < client->endpoint_count; slot++) {
         call->endpoints |= diagnosis_bit(client->endpoints[slot]);
     }
+    for (uint32_t slot = 0; slot < client->call_count; slot++) {
+        if (client->calls[slot].number == call->number && client->calls[slot].is_for_one) {
+            call->endpoints = diagnosis_bit(client->calls[slot].only_member);
+        }
+    }
+
     call->dialled_ns = diagnosis->dials[call->client].time_ns;
     call->dialled_member = diagnosis->dials[call->client].member;
 }

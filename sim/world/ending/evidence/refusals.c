@@ -61,7 +61,7 @@ static raft_term healthy_term(const struct sim_machine *client)
             return 0;
         }
 
-        /* A proxy may be down without a fault, since applications stop when the script ends. */
+        /* A proxy may be down without a fault, since most applications stop when the script ends. */
         sim_machine_number proxy = client->as_client.proxies[endpoint - 1];
         if (proxy != 0 && !sim_machine_at(world, proxy)->is_alive) {
             return 0;
@@ -164,7 +164,7 @@ void sim_refusals_see(const struct sim_machine *client, const struct sim_call *c
         return;
     }
 
-    uint32_t member = 0;
+    uint32_t member = call->only_member;
     if (client->as_client.endpoint_count == 1 && client->as_client.endpoints[0] <= world->member_count) {
         member = client->as_client.endpoints[0];
     }
