@@ -85,6 +85,8 @@ static void confirm(struct etcd_observed_call *call, int64_t id, struct wire_res
     watch->is_confirmed = true;
     watch->subject = id;
     if (response->status != BASE_OK) {
+        const struct sim_world *world = call->observer->member->world;
+        check_watch_refused(world->check, world->now_ns, call->observer->client, watch->id);
         stop_checking(call, watch);
         etcd_observed_remove(call, slot);
     }

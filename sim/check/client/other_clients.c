@@ -39,6 +39,12 @@ uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, 
     return proxy ? proxy->port : 0;
 }
 
+const char *check_proxy_host(const struct check_clients *clients, uint32_t client, uint32_t member)
+{
+    const struct seen_proxy *proxy = find_proxy(clients, client, member);
+    return proxy ? proxy->host : NULL;
+}
+
 void check_client_proxy(struct check *check, uint32_t client, uint32_t member, const char *host,
                         uint16_t port)
 {

@@ -42,6 +42,10 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
 void check_watch_progress_requested(struct check *check, uint32_t client, uint64_t id);
 /* The watch has ended, or its client no longer wants it. */
 void check_watch_closed(struct check *check, uint32_t client, uint64_t id);
+/* A member has refused the watch. If the client is a proxy, its own clients must hear of that. */
+void check_watch_refused(struct check *check, uint64_t now, uint32_t client, uint64_t id);
+/* Whether an open watch passes through a proxy on this machine. */
+bool check_is_proxy_of_watch(const struct check *check, const char *host);
 /* The client has let flow control stop this watch, so a delay is not the member's fault. */
 void check_watch_throttled(struct check *check, uint32_t client, uint64_t id);
 

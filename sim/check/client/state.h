@@ -506,6 +506,8 @@ bool check_revision_is_kept(struct check_clients *clients, const struct seen_clu
 /* other_clients.c */
 /* 0 if the client talks to the member itself. */
 uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, uint32_t member);
+/* NULL if the client reaches that member directly. */
+const char *check_proxy_host(const struct check_clients *clients, uint32_t client, uint32_t member);
 /* A proxy has answered a serializable request at `revision`. */
 void check_proxy_cache(struct check_clients *clients, const struct seen_cluster *cluster,
                        const struct seen_request *request, int64_t revision);

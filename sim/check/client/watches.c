@@ -8,6 +8,7 @@
 #include "sim/check/verdict.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 enum { CLOSED_KEPT = 1024, SILENT_SECONDS_MAX = 30 };
 
@@ -34,6 +35,7 @@ struct seen_watch {
     uint64_t tested_ns;
     int64_t idle_through;     /* No change that was known when it was last tested matches up to here. */
     uint64_t disconnected_ns; /* When its connection ended; 0 while that is open. */
+    uint64_t refused_ns;      /* When a member last refused its proxy a watch of its range; else 0. */
     bool is_throttled;
     bool has_asked_progress;
     bool is_created;
@@ -129,6 +131,26 @@ static void add_change(struct check_clients *clients, struct check_finding *find
     }
 }
 
+static bool is_proxied_twin(const struct check_clients *clients, const struct seen_watch *watch,
+                            const struct seen_watch *other)
+{
+    return base_bytes_equal(watch->key, other->key) && base_bytes_equal(watch->range_end, other->range_end) &&
+           check_proxy_port(clients, watch->client, watch->member) != 0;
+}
+
+/* A proxy merges the watches of one range, so a refusal also concerns those that join it later. */
+static uint64_t last_refusal(const struct check_clients *clients, const struct seen_watch *watch)
+{
+    uint64_t last_ns = 0;
+    for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
+        const struct seen_watch *other = &clients->watches.at[slot];
+        if (other->refused_ns > last_ns && is_proxied_twin(clients, watch, other)) {
+            last_ns = other->refused_ns;
+        }
+    }
+    return last_ns;
+}
+
 static const char stalled_rule[] = "watch stalled";
 
 static void report(struct check_clients *clients, const struct seen_watch *watch, const char *rule,
@@ -151,6 +173,10 @@ static void report(struct check_clients *clients, const struct seen_watch *watch
     check_finding_time(finding, "sent_at", watch->creation.sent_ns);
     if (clients->negative_watch_ns[watch->member] != 0) {
         check_finding_time(finding, "negative_watch_at", clients->negative_watch_ns[watch->member]);
+    }
+    uint64_t refused_ns = last_refusal(clients, watch);
+    if (refused_ns != 0) {
+        check_finding_time(finding, "proxy_refused_at", refused_ns);
     }
     struct seen_witness delivery = last_delivery(watch);
     if (rule == stalled_rule) {
@@ -671,6 +697,29 @@ void check_watch_closed(struct check *check, uint32_t client, uint64_t id)
     if (watch) {
         close_watch(check->clients, watch);
     }
+}
+
+void check_watch_refused(struct check *check, uint64_t now, uint32_t client, uint64_t id)
+{
+    const struct seen_watch *refused = check->clients ? find(check->clients, client, id) : NULL;
+    for (uint32_t slot = 0; refused && slot < check->clients->watches.count; slot++) {
+        struct seen_watch *watch = &check->clients->watches.at[slot];
+        if (!watch->is_closed && is_proxied_twin(check->clients, watch, refused)) {
+            watch->refused_ns = now;
+        }
+    }
+}
+
+bool check_is_proxy_of_watch(const struct check *check, const char *host)
+{
+    for (uint32_t slot = 0; check->clients && slot < check->clients->watches.count; slot++) {
+        const struct seen_watch *watch = &check->clients->watches.at[slot];
+        const char *proxy = check_proxy_host(check->clients, watch->client, watch->member);
+        if (proxy && !watch->is_closed && strcmp(proxy, host) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void check_client_disconnected(struct check *check, uint64_t now, uint32_t client, uint64_t connection)

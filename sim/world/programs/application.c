@@ -2,6 +2,7 @@
 #include "sim/world/programs/application.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/client/other_clients.h"
 #include "sim/world/inside.h"
 #include "sim/world/programs/processes.h"
 
@@ -164,7 +165,9 @@ void sim_apps_end(struct sim_world *world)
     }
     for (uint32_t i = 1; i <= world->apps.count; i++) {
         struct sim_machine *machine = app_at(world, SIM_MACHINES_MAX + i);
-        if (machine->is_alive && machine->number != world->registry) {
+        bool is_still_needed =
+            machine->number == world->registry || check_is_proxy_of_watch(world->check, machine->name);
+        if (machine->is_alive && !is_still_needed) {
             (void)snprintf(machine->exit, sizeof machine->exit, "the scenario has ended");
             sim_emit_text(world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
             sim_machine_end(machine, SIM_DOOM_NONE, false);

@@ -39,7 +39,7 @@ esac
 
 strict 'a second watcher behind the proxy' --param wait=1
 case $("$etcd" --version) in
-*'Version: 3.4.23'* | *'Version: 3.5.16'*) verdict 3 'the watch may have stalled' 'a second watcher behind the proxy' ;;
+*'Version: 3.4.23'* | *'Version: 3.5.16'*) verdict 1 '^watch: watch stalled' 'a second watcher behind the proxy' ;;
 esac
 strict 'a proxy caches a key that does not change'
 verdict 1 '^monotone: stale value from a proxy: .* through the proxy on m1:23790' "a proxy's cache never learns of a write"
@@ -47,12 +47,13 @@ write_case 'c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--lis
     expect(not c:client { endpoints = "a1:23790", reconnect = 1*s }:put("k", "v"))'
 on_etcd 1 'put "k" = "v" .* from a1:23790' run case.lua
 
-test_case "a member is not blamed for a proxy that has stopped with the script"
+test_case "the final checks of a watch read through its proxy"
 write_case 'c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790", "--data-dir=/tmp/p" }
     local cli = c:client { endpoints = "a1:23790", timeout = 3*s, reconnect = 1*s }
     eventually(function() return cli:put("k", "v") end)
     expect(cli:watch("", { ["end"] = "\0" }))'
-on_etcd 0 'a watch lost its connection' run case.lua -v
+on_etcd 0 ' 1 held' run case.lua -v
+lacks 'a watch lost its connection'
 
 test_case "the retention on a command line needs no exemption"
 strict 'etcd compacts by itself' --server-args '--auto-compaction-retention=1 -auto-compaction-retention 2s'
