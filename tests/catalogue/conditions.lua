@@ -445,6 +445,58 @@ case("a snapshot that a crash interrupts leaves the database that a defragmentat
   expect(not explains(parsed(7, "m2", "installed snapshot", {})), "the later snapshot has replaced the file")
 end)
 
+case("a defragmentation overlaps a snapshot that begins at the instant at which the one before ends", function()
+  local function explains(ends_at)
+    return damaged(causes.defragmentation_during_snapshot(run_of({ member = "m2" }, {
+      event(0, "m2", "start"), parsed(1, "m2", "installed snapshot", {}), log(1, "m2", "applying snapshot"),
+      log(2, "m2", "starting defragment"), log(2.5, "m2", "finished defragment"),
+      parsed(ends_at, "m2", "installed snapshot", {}), event(8, "m2", "restart"),
+    }))) == "m2"
+  end
+  expect(explains(3))
+  expect(not explains(1.5))
+end)
+
+case("a member cannot catch up from a sender whose database a defragmentation has shortened", function()
+  local function damage_of(f)
+    return damaged(causes.defragmentation_during_snapshot(run_of({ member = "m1" }, {
+      event(0, "m2", "start"), event(0, "m3", "start"), log(1, "m2", "applying snapshot"),
+      log(f.begins_at or 2, "m2", "starting defragment"), parsed(3, "m2", "installed snapshot", {}),
+      log(4, "m2", "finished defragment"), event(8, "m3", "receive", { message_name = "MsgSnap", from = "m2" }),
+      log(8, "m2", "failed to write database snapshot out: " .. (f.error or "EOF")), f.extra,
+    }, 100)))
+  end
+  expect(damage_of {} == "m3")
+  expect(damage_of { begins_at = 3.5 } == "", "the defragmentation came after the snapshot")
+  expect(damage_of { error = "broken pipe" } == "")
+  expect(damage_of { extra = parsed(9, "m3", "installed snapshot", {}) } == "")
+end)
+
+case("a member has its former id only if it was removed and added before it started", function()
+  local function damage_of(f)
+    local function identity(time, member, id) return event(time, member, "identity", { member_id = id }) end
+    return damaged(causes.former_id(run_of({ member = "m2" }, {
+      event(0, "m1", "start"), event(0, "m2", "start"), identity(1, "m1", 0xa), identity(1, "m2", 0xb),
+      event(3, "m2", f.loss or "wipe"),
+      event(f.changed_at or 4, "m1", "configuration", { voter_ids = f.voters or { "a", "c" }, learner_ids = {} }),
+      event(5, "m2", "restart"), identity(6, "m2", f.id or 0xb),
+    })))
+  end
+  expect(damage_of {} == "m2")
+  expect(damage_of { id = 0xc } == "")
+  expect(damage_of { loss = "crash" } == "")
+  expect(damage_of { voters = { "a" } } == "", "it was not added again")
+  expect(damage_of { voters = { "a", "b", "c" } } == "", "it was not removed")
+  expect(damage_of { changed_at = 5.5 } == "")
+end)
+
+case("a watch stalls behind the proxy only after a refusal", function()
+  local function explains(has_symptom, refused_at)
+    return causes.refusal_hidden_by_proxy { has_symptom = has_symptom, finding = { proxy_refused_at = refused_at } }
+  end
+  expect(explains(true, 2) and not explains(true, nil) and not explains(false, 2))
+end)
+
 case("a wrong store spreads with its snapshots, until a snapshot repairs it", function()
   local function damage_of(revision, ...)
     return damaged(causes.compaction_loses_revision(run_of({}, {

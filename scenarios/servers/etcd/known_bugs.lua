@@ -129,6 +129,11 @@ local bugs = {
     detection = "3.7 on 3.4.23",
   },
   {
+    id = "#19296", title = "A watch through the gRPC proxy stalls after a member has refused its expired token",
+    symptoms = { "watch: watch stalled" },
+    scopes = WATCH, cause = causes.refusal_hidden_by_proxy, reproductions = { "19296-proxy-watch.lua" },
+  },
+  {
     id = "#20221", title = "A watch gets events before its start", fixed = { "3.4.38", "3.5.22", "3.6.2" },
     symptoms = { "watch: unrequested event" },
     scopes = WATCH, cause = damage.watch(causes.future_watch_after_snapshot),
@@ -366,6 +371,11 @@ local bugs = {
     scopes = CLUSTER, cause = causes.forgotten_removal, reproductions = { "forgotten-removal.lua" },
     breaks = { "majority.recovers" },
     detection = "1.5 on 3.5.30",
+  },
+  {
+    id = "former-id", title = "A member that is added again takes its former id from a peer that applies late",
+    link = report "former-id", symptoms = { "assertion: *tocommit* is out of range*" },
+    scopes = MEMBER, cause = causes.former_id, reproductions = { "former-id.lua" },
   },
   {
     id = "invalid-peer-url", title = "An update with an invalid peer URL makes the other members panic",

@@ -1,12 +1,14 @@
 """Runs an experiment on three etcd processes on loopback, without the simulator."""
 # SPDX-License-Identifier: Apache-2.0
 import argparse
+import base64
 import contextlib
 import glob
 import http.client
 import json
 import pathlib
 import resource
+import shutil
 import signal
 import socket
 import subprocess
@@ -14,7 +16,7 @@ import tempfile
 import threading
 import time
 from collections.abc import Callable
-from typing import Any, cast
+from typing import IO, Any, cast
 
 KEY = "a2V5"  # The JSON gateway takes base64.
 
@@ -74,14 +76,15 @@ class Cluster:
         self.peer_urls = [relay.url for relay in self.relays] or self.listen_urls
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
 
-    def start(self, member: int, *flags: str, peers: tuple[int, ...] = (0, 1, 2)) -> None:
+    def start(self, member: int, *flags: str, peers: tuple[int, ...] = (0, 1, 2),
+              stderr: int | IO[bytes] = subprocess.DEVNULL) -> None:
         client, peer = f"http://127.0.0.1:{self.client_ports[member]}", self.peer_urls[member]
         self.processes[member] = subprocess.Popen(
             [self.binary, f"--name=m{member}", f"--data-dir={self.folder}/{member}", "--pre-vote",
              f"--listen-client-urls={client}", f"--advertise-client-urls={client}",
              f"--listen-peer-urls={self.listen_urls[member]}", f"--initial-advertise-peer-urls={peer}",
              "--initial-cluster=" + ",".join(f"m{i}={self.peer_urls[i]}" for i in peers), *flags],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env={"LC_ALL": "C"})
+            stdout=subprocess.DEVNULL, stderr=stderr, env={"LC_ALL": "C"})
 
     def kill(self, *members: int) -> None:
         for member in members:
@@ -411,16 +414,75 @@ def misdirected_renewals(cluster: Cluster) -> str:
     return f"of 10 renewals, {counts[0]} succeeded through that follower, and {counts[1]} through the other"
 
 
+def former_id(cluster: Cluster) -> str:
+    """Only the member that serves a transaction runs its reads, so expensive ones make the leader apply late."""
+    leader, other, member = sorted(cluster.processes, key=lambda own: cluster.peer_urls[own])  # As a new member asks.
+    ids = {own: cluster.call(own, "maintenance/status")["header"]["member_id"] for own in cluster.processes}
+    cluster.call(cluster.leader_first()[0], "maintenance/transfer-leadership", timeout=5, targetID=ids[leader])
+    for batch in range(400):
+        keys = (base64.b64encode(f"k{batch}-{i}".encode()).decode() for i in range(128))
+        cluster.call(leader, "kv/txn", timeout=5, success=[{"request_put": {"key": key}} for key in keys])
+    time.sleep(5)  # etcd refuses a change until its peers have been connected that long.
+
+    scan = {"request_range": {"key": "AA==", "range_end": "AA==", "limit": 1, "sort_target": "VALUE"}}
+    cluster.ask(leader, "kv/txn", timeout=0.2, success=[{"request_put": {"key": KEY}}, *[scan] * 127])
+    cluster.call(other, "cluster/member/remove", timeout=5, ID=ids[member])
+    cluster.kill(member)
+    shutil.rmtree(f"{cluster.folder}/{member}")
+    cluster.call(other, "cluster/member/add", timeout=5, peerURLs=[cluster.peer_urls[member]])
+
+    log = pathlib.Path(cluster.folder, "log")
+    with log.open("wb") as file:
+        cluster.start(member, "--initial-cluster-state=existing", stderr=file)
+    time.sleep(5)
+    if f"{int(ids[member]):x} became follower at term 0" not in log.read_text():
+        return "the member has not taken its former id"
+    state = "still runs" if cluster.processes[member].poll() is None else "has exited"
+    return f"the member has taken its former id, and {state}; {panic_in(log)}"
+
+
+def proxy_watch(cluster: Cluster) -> str:
+    """etcdctl, which must be beside the binary, watches through the proxy while the member restarts."""
+    member = cluster.leader_first()[1]
+    cluster.call(member, "auth/user/add", timeout=5, name="root", password="secret")
+    cluster.call(member, "auth/user/grant", timeout=5, user="root", role="root")
+    cluster.call(member, "auth/enable", timeout=5)
+    direct, proxy = (f"127.0.0.1:{port}" for port in (cluster.client_ports[member], cluster.client_ports[3]))
+    etcdctl = [str(pathlib.Path(cluster.binary).with_name("etcdctl")), "--user=root:secret"]
+
+    cluster.processes[3] = subprocess.Popen(
+        [cluster.binary, "grpc-proxy", "start", f"--endpoints={direct}", f"--listen-addr={proxy}",
+         f"--advertise-client-url={proxy}", f"--data-dir={cluster.folder}/proxy"], stderr=subprocess.DEVNULL)
+    time.sleep(2)
+    events = pathlib.Path(cluster.folder, "events")
+    with events.open("wb") as file:
+        cluster.processes[4] = subprocess.Popen([*etcdctl, f"--endpoints={proxy}", "watch", "k"], stdout=file)
+
+    def put_and_count() -> int:
+        subprocess.run([*etcdctl, f"--endpoints={proxy}", "put", "k", "v"], stdout=subprocess.DEVNULL, check=True)
+        time.sleep(10)  # The watch's token expires meanwhile.
+        return events.read_text().count("PUT")
+
+    time.sleep(1)
+    before = put_and_count()
+    restart_with_log(cluster, member)
+    time.sleep(5)
+    after = put_and_count() - before
+    state = "still runs" if cluster.processes[4].poll() is None else "has ended"
+    return f"the watch delivered {before} of 1 events before the restart and {after} of 1 after it, and {state}"
+
+
 def main() -> None:
     with_relays = (denied_lease, renewal_by_deposed_leader, auth_during_snapshot, misdirected_renewals)
     flags = {"false-corruption-alarm": ["--corrupt-check-time=1s", "--compaction-batch-limit=1"],
              "renewal-behind-checkpoint": ["--election-timeout=9000", "--heartbeat-interval=900"],
+             "proxy-watch": ["--auth-token-ttl=3"],
              "compaction-at-zero": ["--experimental-corrupt-check-time=1s"],
              "auth-during-snapshot": ["--snapshot-count=5", "--snapshot-catchup-entries=2", "--bcrypt-cost=4"]}
     experiments = {run.__name__.replace("_", "-"): run
                    for run in (leader_failure, queued_revocations, forced_cluster, rejected_update,
                                compaction_at_zero, invalid_peer_url, stop_beside_silent_peer,
-                               renewal_behind_checkpoint,
+                               renewal_behind_checkpoint, former_id, proxy_watch,
                                truncated_entries, compaction_before_start, false_corruption_alarm, *with_relays)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", help="path of the server binary")

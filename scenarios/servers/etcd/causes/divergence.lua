@@ -289,14 +289,14 @@ end
 -- The member rejected writes for lack of space, and had stored no later write when it restarted without the alarm. As
 -- above, its revisions then contradict those that clients have seen.
 function causes.rejected_write_replayed(run)
-  if run.finding.checker == "watch" then return nil end -- Its revisions are those of events, and not the store's.
+  if run.finding.checker == "watch" then return nil end -- A watch has the revisions of events, not the store's.
 
   local rejections = run:select("log", "failed to apply request.*no space")
   for _, rejection in ipairs(rejections) do
     local member = rejection.machine
     local restart = started(run, member)
     local clearing = last(run:select("log", "alarm disarmed", member), restart)
-    if clearing and clearing.time > rejection.time and run.time - restart <= WINDOW then
+    if clearing and clearing.time > rejection.time and run.time - restart <= evidence.DORMANT_MAX then
       local before, after, death = 0, 0, 0
       for _, kind in ipairs { "crash", "power off", "stopped" } do
         death = math.max(death, (last(run:select(kind, nil, member), restart) or { time = 0 }).time)
@@ -314,7 +314,8 @@ function causes.rejected_write_replayed(run)
       end
       local gap = evidence.revisions_behind(run.finding) or 0
       local is_ahead = run.finding.member == member and gap < 0 or run.finding.other_member == member
-      if after <= before and is_ahead and math.abs(gap) <= #rejections
+      local gap_max = 2 * #rejections -- A replayed put also lets the next deletion of its key take a revision.
+      if after <= before and is_ahead and math.abs(gap) <= gap_max
         and not evidence.is_tampered(run, nil, rejection.time) then
         return damage.cluster(restart)
       end

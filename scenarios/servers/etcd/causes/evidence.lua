@@ -165,10 +165,11 @@ function evidence.is_tampered(run, member, since)
 end
 
 ---@param run table
----@param since number time from which the finding's member had a wrong store
+---@param since number time from which the member had a wrong store
+---@param member? string nil for the finding's
 ---@return boolean is_first_sign nothing since has shown that store to be right, or damaged it otherwise
-function evidence.is_first_sign(run, since)
-  local member = run.finding.member
+function evidence.is_first_sign(run, since, member)
+  member = member or run.finding.member
   for _, reply in ipairs(evidence.accepted_puts(run, since)) do
     if reply.member == member then return false end
   end

@@ -35,7 +35,7 @@ end
 local function has_kept_learner(run, forced)
   local member = forced.machine
   local stale_disk = last(run:select("fault", { fault = "directory put back" }, member))
-  if stale_disk and stale_disk.time >= forced.time then return false end -- That disk has the old members too.
+  if stale_disk and stale_disk.time >= forced.time then return false end -- A stale disk has the old members too.
 
   local configurations = run:select("log", evidence.CONFIGURATION, member)
   local restored = evidence.first(configurations, forced.time)
@@ -170,6 +170,43 @@ function causes.read_before_first_commit(run)
     end
   end
   return misses_write and is_recent(run, own, 10) and { member = member, since = own.time, until_restart = true }
+end
+
+---@param run table
+---@param id string
+---@param time number
+---@return boolean is_replaced by then, some member had removed that id and added one that no process had yet taken
+local function is_replaced(run, id, time)
+  local is_taken = {}
+  for _, identity in ipairs(run:select("identity")) do
+    if identity.time < time then is_taken[("%x"):format(identity.member_id)] = true end
+  end
+
+  for _, peer in ipairs(evidence.members(run)) do
+    local configuration = run:configuration(peer, time) or { voters = {}, learners = {} }
+    local has_id, has_vacancy = false, false
+    for _, ids in ipairs { configuration.voters, configuration.learners } do
+      for _, listed in ipairs(ids) do
+        has_id, has_vacancy = has_id or listed == id, has_vacancy or not is_taken[listed]
+      end
+    end
+    if has_vacancy and not has_id then return true end
+  end
+  return false
+end
+
+-- A wiped member has started after its removal and its new addition, and has taken its former id from a peer.
+function causes.former_id(run)
+  local damages = {}
+  for _, member in ipairs(evidence.members(run)) do
+    local identities, wipe = run:select("identity", nil, member), last(run:select("wipe", nil, member))
+    local former, taken = wipe and last(identities, wipe.time), wipe and evidence.first(identities, wipe.time)
+    local has_former_id = former and taken and taken.member_id == former.member_id
+    if has_former_id and is_replaced(run, ("%x"):format(taken.member_id), started(run, member, taken.time)) then
+      damages[#damages + 1] = { member = member, since = taken.time }
+    end
+  end
+  return damages
 end
 
 ---@type fun(run: table, member: string): boolean

@@ -12,7 +12,8 @@ local APPLYING = "applying snapshot"
 ---@param since number
 ---@return number time at which the member next completed the installation of a snapshot
 local function installed(run, member, since)
-  local line = evidence.first(run:select("log", evidence.INSTALLED, member), since)
+  -- The installation of one snapshot can end at the instant at which that of the next one begins.
+  local line = evidence.first(run:select("log", evidence.INSTALLED, member), since + 1e-9)
   return line and line.time or math.huge
 end
 
@@ -59,8 +60,7 @@ end
 ---@param since number
 ---@return boolean
 local function may_be_wrong(run, member, since)
-  local view = setmetatable({ finding = { member = member, lost_disk = run.finding.lost_disk } }, { __index = run })
-  return evidence.is_first_sign(view, since) or damage.first_mismatch(run, since) ~= nil
+  return evidence.is_first_sign(run, since, member) or damage.first_mismatch(run, since) ~= nil
 end
 
 ---A member runs on the right database until it restarts, but it reads the wrong file when it sends a snapshot.
@@ -77,6 +77,22 @@ local function loaded_old_copy(run, member)
   return may_be_wrong(run, member, load.time) and load.time or nil
 end
 
+---A sender whose file is shorter than the database that it runs on cannot complete any transfer.
+---@param run table
+---@param member string
+---@return table? damage since the first of its transfers that such a sender could not read to the end
+local function awaits_short_copy(run, member)
+  local last_installation = last(run:select("log", evidence.INSTALLED, member))
+  local since = last_installation and last_installation.time or 0
+  local transfers = run:select("receive", { message_name = "MsgSnap" }, member)
+  local first, latest = evidence.first(transfers, since), last(transfers)
+  if not first or not overwritten(run, latest.from, latest.time) then return nil end
+
+  local failures = run:select("log", "failed to [%a ]*database snapshot.*EOF", latest.from)
+  local failure = evidence.first(failures, math.max(first.time, overwritten(run, latest.from, latest.time)))
+  return failure and { member = member, since = failure.time }
+end
+
 function causes.defragmentation_during_snapshot(run)
   local member = run.finding.member
   if (run.finding.message or ""):find "cannot commit tx" then -- The old backend was closed under a defragmentation.
@@ -84,7 +100,10 @@ function causes.defragmentation_during_snapshot(run)
     local is_overlapping = closing and finish and closing.time <= finish.time and evidence.is_recent(run, closing, 1)
     return is_overlapping and damage.process(run)
   end
-  return damage.stores(run, loaded_old_copy)
+
+  local damages = damage.stores(run, loaded_old_copy)
+  for _, receiver in ipairs(evidence.members(run)) do damages[#damages + 1] = awaits_short_copy(run, receiver) end
+  return damages
 end
 
 -- The member deleted the file as obsolete, and then looked for it. 3.4 does not log the name that it looks for.

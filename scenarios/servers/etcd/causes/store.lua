@@ -239,6 +239,13 @@ function causes.progress_before_creation(run)
   return false
 end
 
+-- A member has refused the proxy a watch of this range. The proxy merges other watches of the range into that one.
+function causes.refusal_hidden_by_proxy(run)
+  local finding = run.finding
+  if not (run.has_symptom and finding.proxy_refused_at) then return nil end
+  return { watch = finding.watch, client = finding.client, since = finding.proxy_refused_at }
+end
+
 -- Both watches were behind in the same round of 100 ms, on a member that had never compacted. The rest of the margin
 -- is for the network.
 function causes.negative_watch(run)
