@@ -93,7 +93,14 @@ if ! "$etcd" --version | grep -q 'Version: 3\.4'; then # It does not panic there
 fi
 
 test_case "a wait for health is about the member that does not serve"
-write_case 'c:await_healthy(); c:isolate(c[2]); c:await_healthy { within = 10*s }'
+cat >case.lua <<'LUA'
+scenario "cut off" { run = function(c)
+  c:await_healthy()
+  if c:leader() == c[2] then c:move_leader(c[1]) end
+  c:isolate(c[2])
+  c:await_healthy { within = 10*s }
+end }
+LUA
 explains '{ member = "m2", since = 0 }'
 misses '{ member = "m3", since = 0 }'
 

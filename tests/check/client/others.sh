@@ -39,7 +39,7 @@ esac
 
 strict 'a second watcher behind the proxy' --param wait=1
 case $("$etcd" --version) in
-*'Version: 3.4.23'* | *'Version: 3.5.16'*) verdict 1 '^watch: watch stalled' 'a second watcher behind the proxy' ;;
+*'Version: 3.4.23'* | *'Version: 3.5.16'*) verdict 3 'the watch may have stalled' 'a second watcher behind the proxy' ;;
 esac
 strict 'a proxy caches a key that does not change'
 verdict 1 '^monotone: stale value from a proxy: .* through the proxy on m1:23790' "a proxy's cache never learns of a write"
