@@ -96,7 +96,7 @@ static void print_damage(FILE *out, const struct check_finding *record)
     if (damaged && since) {
         char when[32];
         campaign_text_time((uint64_t)since->number, when);
-        fprintf(out, "    in that run, the bug damaged %.*s at %s, and excuses later failures about it\n",
+        fprintf(out, "    in that run, the bug damaged %.*s at %s; its later failures count as this bug\n",
                 (int)damaged->bytes.size, (const char *)damaged->bytes.data, when);
     }
 }
@@ -145,14 +145,41 @@ static void print_cause(const struct list *list, const struct campaign_finding *
     }
 }
 
+static bool share_bug(const struct campaign_finding *a, const struct campaign_finding *b)
+{
+    return strcmp(a->bug, b->bug) == 0 && campaign_finding_group(a) == campaign_finding_group(b);
+}
+
+/* Prints all symptoms of a catalogued bug, unless an earlier finding has done so. */
+static void print_bug(const struct list *list, const struct campaign_finding *finding)
+{
+    for (const struct campaign_finding *earlier = list->all; earlier < finding; earlier++) {
+        if (share_bug(earlier, finding)) {
+            return;
+        }
+    }
+
+    fprintf(list->out, "  %s\n", finding->bug);
+    for (const struct campaign_finding *same = finding; same < list->all + list->count; same++) {
+        if (share_bug(same, finding)) {
+            fprintf(list->out, "    %s\n", same->signature);
+            print_runs(list->out, same);
+        }
+    }
+}
+
 static void print_finding(const struct list *list, const struct campaign_finding *finding)
 {
     if (finding->bug[0] != '\0') {
-        fprintf(list->out, "  %s\n    %s\n", finding->bug, finding->signature);
-    } else if (campaign_names_cause(finding)) {
+        print_bug(list, finding);
+        return;
+    }
+    if (campaign_names_cause(finding)) {
         print_cause(list, finding);
         return;
-    } else if (finding->is_known) {
+    }
+
+    if (finding->is_known) {
         fprintf(list->out, "  %s\n", finding->signature);
     } else {
         print_symptom_entries(list->out, list->campaign, finding);

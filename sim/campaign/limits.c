@@ -17,7 +17,7 @@
 #include <string.h>
 
 /* Texts that differ in every run must neither exhaust memory nor flood the console. */
-enum { LIMITS_MAX = 64, PRINTED_MAX = 12 };
+enum { LIMITS_MAX = 64, PRINTED_MAX = 12, DUMP_BYTES_MAX = 80 };
 
 static size_t slot_of(const struct campaign_limit *all, size_t count, const struct check_limit *limit)
 {
@@ -119,6 +119,16 @@ const char *campaign_limit_kind(enum check_limit_kind kind)
     return names[kind];
 }
 
+/* A server may dump a whole structure into its last message. A long one is cut off and tells nothing. */
+static int readable_size(const struct check_limit *limit)
+{
+    const char *dump = strstr(limit->text, " {");
+    if (limit->kind == CHECK_LIMIT_EXIT && dump && strlen(dump) > DUMP_BYTES_MAX) {
+        return (int)(dump - limit->text);
+    }
+    return (int)strlen(limit->text);
+}
+
 /* An exemption for the default layout, which names neither checkers nor the kinds of limit. */
 static const char *plain_text(const struct campaign_limit *limit, char out[SCRIPT_TEXT_MAX])
 {
@@ -142,8 +152,8 @@ static const char *plain_text(const struct campaign_limit *limit, char out[SCRIP
         sim_text_append(out, SCRIPT_TEXT_MAX, "could not fully check %s after a known finding", subjects);
     }
 
-    sim_text_append(out, SCRIPT_TEXT_MAX, ": %s (%" PRIu64 " run%s; first: ", limit->limit.text, limit->runs,
-                    limit->runs == 1 ? "" : "s");
+    sim_text_append(out, SCRIPT_TEXT_MAX, ": %.*s (%" PRIu64 " run%s; first: ", readable_size(&limit->limit),
+                    limit->limit.text, limit->runs, limit->runs == 1 ? "" : "s");
     if (machine[0] != '\0' && !is_single_exit) {
         sim_text_append(out, SCRIPT_TEXT_MAX, "%s in ", machine);
     }

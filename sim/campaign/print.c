@@ -40,6 +40,7 @@
 #include "sim/campaign/verdicts/warnings.h"
 #include "sim/check/finding/prose.h"
 #include "sim/script/bounds.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
@@ -465,7 +466,10 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         (void)fflush(out);
         return; /* Of nothing there is nothing to say. */
     }
-    if (tally->scenario->exhaust && !is_one_failure) {
+    bool is_sample_of_steps = printer->is_short && is_fine && !campaign->options->plan.exhaust;
+    if (tally->scenario->exhaust && is_sample_of_steps) {
+        exhaust_print_sample(out, "              ", tally);
+    } else if (tally->scenario->exhaust && !is_one_failure) {
         exhaust_print(out, "    ", &campaign->options->plan, tally, printer->volume == CAMPAIGN_LOUD ? SIZE_MAX : WINDOWS);
     }
     print_remedy(printer, tally);
@@ -474,7 +478,8 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     suggest_figure_metrics(out, tally);
     bool has_failed_run = tally->violated + tally->wrong + tally->unjudged > 0;
     bool is_in_table = campaign_is_lock_row(tally) && printer->volume != CAMPAIGN_LOUD;
-    if (printer->volume != CAMPAIGN_QUIET && !is_one_row && !is_in_table && !(printer->is_short && has_failed_run)) {
+    bool hides_metrics = printer->is_short && (has_failed_run || script_scenario_is_fuzzer(tally->scenario));
+    if (printer->volume != CAMPAIGN_QUIET && !is_one_row && !is_in_table && !hides_metrics) {
         print_metrics(printer, tally);
     }
     if (printer->volume != CAMPAIGN_QUIET && !is_one_failure) {

@@ -278,7 +278,7 @@ static void print_unfuzzed(FILE *out, const struct campaign *campaign)
     const char *first = NULL;
     for (const struct campaign_tally *tally = campaign->tallies;
          tally < campaign->tallies + campaign->tally_count; tally++) {
-        bool has_faults = script_scenario_is_any_fuzzer(tally->scenario) ||
+        bool has_faults = script_scenario_is_any_fuzzer(tally->scenario) || tally->scenario->exhaust ||
                           campaign_count_of(tally, 1, CHECK_EVIDENCE_USED_FAULTS, "", NULL) > 0;
         if (tally->held > 0 && !has_faults && count++ == 0) {
             first = tally->scenario->name;

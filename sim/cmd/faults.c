@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/faults.h"
 
+#include "sim/base/console.h"
 #include "sim/world/faults/table.h"
 
 #include <string.h>
@@ -109,4 +110,40 @@ void cmd_faults_print_tables(FILE *out)
     print_kinds(out);
     (void)fputc('\n', out);
     print_step_faults(out);
+}
+
+/* Keeps the text of each Markdown link, and drops its target. */
+static const char *without_links(const char *markdown, char *out, size_t capacity)
+{
+    size_t size = 0;
+    for (const char *at = markdown; *at != '\0' && size + 1 < capacity; at++) {
+        if (at[0] == ']' && at[1] == '(' && strchr(at, ')')) {
+            at = strchr(at, ')');
+        } else if (*at != '[') {
+            out[size++] = *at;
+        }
+    }
+    out[size] = '\0';
+    return out;
+}
+
+bool cmd_faults_print_entry(const char *name, FILE *out)
+{
+    enum sim_fault_kind kind = sim_fault_kind_named(name, strlen(name), 0);
+    if (kind == SIM_KIND_COUNT) {
+        return false;
+    }
+
+    const struct sim_fault_row *row = sim_fault_row(kind);
+    (void)fprintf(out, "fault:\n  %s", row->name);
+    if (row->method) {
+        (void)fprintf(out, ", which a scenario injects with %s:%s%s", object_of(row), row->method,
+                      row->arguments);
+    }
+    (void)fputc('\n', out);
+    if (row->effect) {
+        char effect[512];
+        (void)sim_console_print(out, 6, "      %s", without_links(row->effect, effect, sizeof effect));
+    }
+    return true;
 }

@@ -5,6 +5,7 @@
 #include "sim/base/console.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/faults.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/manual_pages.h"
 #include "sim/script/script.h"
@@ -277,6 +278,9 @@ int cmd_help_search(const struct cmd_line *line)
     fill(index, line->word_count == 1 ? line->words[0] : NULL);
     search_all(index, line);
     int count = print_best(index, ENTRY_FUNCTION, RESULTS_MAX, "functions:");
+    if (line->word_count == 1 && cmd_faults_print_entry(line->words[0], stdout)) {
+        count++;
+    }
     count += print_best(index, ENTRY_OPTION, OPTIONS_MAX, "options:");
     count += print_best(index, ENTRY_SECTION, RESULTS_MAX, "sections of the manual:");
     (void)sqlite3_close(index);

@@ -23,7 +23,7 @@ struct script_false_result {
     bool is_read;
     bool is_comparison;
     bool is_awaited;
-    uint64_t assertion_count; /* Of the run, when the script first awaited the task. */
+    uint64_t assertion_count; /* The run's count when the script first awaited the task. */
 };
 
 /* Once the task has returned, the object's user value is its thread, whose stack holds the results. */

@@ -166,6 +166,12 @@ while read -r topic; do
     esac
 done <topics
 
+test_case "a fuzzer's own counts appear only with -v"
+scenario counts "$crash record('skipped_faults', 1)" 'tags = { "swarm" },' >counts.lua
+gives 0 'skipped_faults' run counts.lua --seeds 1 -v
+gives 0 ' 1 held' run counts.lua --seeds 1
+lacks 'skipped_faults'
+
 test_case "record takes a unit, which a results file keeps"
 scenario units "record('keys_after_restart', 1500, { unit = 'keys' }) record('wait', 0.25, { unit = 's' })
     record('items_after', 7, { unit = '' }) record('left_after', 1500, 'a further result')" >units.lua

@@ -104,6 +104,14 @@ LUA
 explains '{ member = "m2", since = 0 }'
 misses '{ member = "m3", since = 0 }'
 
+test_case "a bug is listed once, with all its symptoms"
+write_case 'expect(c:seed() ~= 1, "first")
+    expect(c:seed() ~= 2, "second")'
+catalogue 'return { cluster = true, since = 0 }'
+on_etcd 0 '^    expect: .*: first$' run case.lua --known shipped --seeds 2
+has '^    expect: .*: second$'
+[ "$(grep -c '^  A: t' out)" = 1 ] || fail "the bug has several headings"
+
 test_case "an entry without scopes keeps its meaning"
 write_case 'expect(false)'
 catalogue 'return { cluster = true, since = 0 }' 'scopes = nil,'

@@ -27,6 +27,14 @@ test_case "the names of other tools find the functions"
 gives 0 '^  m:stop' help sigterm
 gives 0 '^  c:partition' help iptables
 
+test_case "each name of a fault, as the line 'not tried' has it, is explained"
+sed -n 's/^FAULT([A-Z_]*, "\([a-z_]*\)".*/\1/p' "$root/sim/world/faults/faults.def" >names
+while read -r name; do
+    "$faultline" help "$name" >out 2>&1 </dev/null || fail "help does not know $name"
+    ! grep -A2 '^fault:' out | grep -F '](' || fail "the text of $name has a Markdown link"
+done <names
+gives 0 '^  port_cut, which a scenario injects with c:cut(a, b, {port=})$' help port_cut
+
 test_case "a function's name that is also a page's leaves the path alone on standard output"
 is "the page" "$root/scenarios/manual/client.md" "$(realpath "$("$faultline" help client 2>/dev/null)")"
 finish

@@ -46,7 +46,7 @@ class Cases(Base):
     def test_a_cut_ends_when_it_is_repaired(self):
         (failure,) = self.failures("overlap.lua", "--seed", 1).values()
         start, end = [row for row in failure["events"] if "cut off" in row["what"]]
-        self.assertEqual(("healed: " + start["what"], start["time_ns"] + 10**10), (end["what"], end["time_ns"]))
+        self.assertEqual((f'healed the fault "{start["what"]}"', start["time_ns"] + 10**10), (end["what"], end["time_ns"]))
 
     def test_a_repeated_fault_keeps_its_start(self):
         path = self.write({"twice": "c:await_healthy() sleep(5 - now()) local m = c:leader()\n"

@@ -21,7 +21,7 @@ has '^  *\[scenario: .*] expect: .*for its health (mN)$'
 
 test_case "a configuration without the gateway is no finding"
 echo 'enable-grpc-gateway: false' >etcd.yml
-on_etcd 0 skipped_gateway fuzz --seeds 1 --jobs 1 --server-config etcd.yml --faults none --param members=1 \
+on_etcd 0 skipped_gateway fuzz -v --seeds 1 --jobs 1 --server-config etcd.yml --faults none --param members=1 \
     --param features=none --param duration=0 --param workloads=
 
 test_case "the sequences reach their states"

@@ -84,6 +84,8 @@ char *exhaust_step_text(const struct sim_step *step);
 char *exhaust_summary_text(const struct exhaust_map *map);
 /* Its fault and result, its two operations and its finding, a line each. */
 char *exhaust_window_text(const struct exhaust_map *map, const struct exhaust_window *window);
+/* Prints one line for a fuzzer's sample of crash runs, if none of them needs the user's attention. */
+void exhaust_print_sample(FILE *out, const char *indent, const struct campaign_tally *tally);
 /* Prints the summary, and up to `window_count_max` windows with their replay lines. */
 void exhaust_print(FILE *out, const char *indent, const struct campaign_plan_options *options,
                    const struct campaign_tally *tally, size_t window_count_max);

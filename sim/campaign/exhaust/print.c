@@ -144,6 +144,24 @@ static void print_idle_faults(FILE *out, const char *indent, const char *asked,
     }
 }
 
+void exhaust_print_sample(FILE *out, const char *indent, const struct campaign_tally *tally)
+{
+    struct exhaust_map map;
+    exhaust_map_init(&map, tally);
+    const struct exhaust_counts *steps = &map.levels[0];
+    if (steps->total == 0) {
+        print_lines(out, indent, exhaust_summary_text(&map));
+    } else {
+        fprintf(out, "%seach run crashes a member at one of %" PRIu64 " steps, such as a write or a sync",
+                indent, steps->total);
+        if (steps->by_status[EXHAUST_LEFT] > 0) {
+            fprintf(out, "; this sample leaves %" PRIu64 " not fully tried", steps->by_status[EXHAUST_LEFT]);
+        }
+        fputc('\n', out);
+    }
+    exhaust_map_release(&map);
+}
+
 void exhaust_print(FILE *out, const char *indent, const struct campaign_plan_options *options,
                    const struct campaign_tally *tally, size_t window_count_max)
 {

@@ -35,8 +35,9 @@ static bool join_last(struct campaign_ring *ring, const struct sim_event *event)
         return false;
     }
     char text[TEXT_MAX];
-    (void)snprintf(text, sizeof text, "%.*s, and %" PRIu32 " more", (int)ring->last_size, row->text,
-                   ++ring->more);
+    ring->more++;
+    (void)snprintf(text, sizeof text, "%.*s, and %" PRIu32 " more link%s", (int)ring->last_size, row->text,
+                   ring->more, ring->more == 1 ? "" : "s");
     free(row->text);
     row->text = campaign_text_copy(text);
     return true;

@@ -15,6 +15,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/prompt/session.h"
 #include "sim/script/run/account.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/run/setbacks.h"
 #include "sim/script/run/trial_run.h"
 #include "sim/script/run/waiting.h"
@@ -392,7 +393,9 @@ static void note_excused(const struct script_run *run, const char *failure)
     char text[CHECK_LIMIT_TEXT_MAX];
     const struct check_evidence excuse = {.kind = CHECK_EVIDENCE_SKIPPED_EXPECTATION, .subject = failure};
     check_skipped(sim_world_check(run->world), excuse.kind, failure, "");
-    script_warn_at(&run->start, check_evidence_sentence(&excuse, text, sizeof text));
+    if (!script_is_fuzzer(run)) { /* The warning points to a script, and a fuzzer's is not the user's. */
+        script_warn_at(&run->start, check_evidence_sentence(&excuse, text, sizeof text));
+    }
 }
 
 static void violate(struct script_run *run, struct check_finding *take_finding)

@@ -257,7 +257,9 @@ const char *sim_connections_reset(struct sim_world *world, sim_machine_number nu
         bool may_be_idle =
             sim_intends(world, SIM_INTENT_IDLE_FAULT) || (world->target->faults && world->apps.count > 0);
         if (!may_be_idle) {
+            const char *note = check_evidence_row(CHECK_EVIDENCE_SKIPPED_RESET)->sentence;
             check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_RESET, "", "");
+            check_evidence_count(world->check, CHECK_EVIDENCE_IDLE_FAULT_NOTE, note, 1);
         }
     }
     return NULL;

@@ -219,7 +219,7 @@ static void add_link_end(struct campaign_items *items, const struct campaign_sto
     }
 
     struct campaign_text_stream text;
-    fprintf(campaign_text_open(&text), "healed: %s", period->label);
+    fprintf(campaign_text_open(&text), "healed the fault \"%s\"", period->label);
     struct campaign_item *item = add_item(items,
                                           (struct campaign_event){.time_ns = period->to_ns,
                                                                   .number = event->event.number,
