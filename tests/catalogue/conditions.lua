@@ -136,6 +136,19 @@ case("a new leader denies only a lease that it has not committed", function()
   expect(not causes.lookup_before_commit(elected(8, revokes(9.5, "m3", "leader"))))
 end)
 
+case("a restarted leader denies only a lease that it has not committed", function()
+  local function restarted(commit, restarted_at)
+    return causes.lookup_before_commit(run_of(denial "lease ended early", {
+      leads(0.5, "m3", 2), event(0.6, "m2", "role", { role_name = "follower", term = 2, leader = 3 }),
+      event(1, "m1", "commit", { index = 9 }), confirms(2, "m1", "Grant"), event(restarted_at, "m3", "restart"),
+      recovers(restarted_at, "m3", commit, 9),
+    }))
+  end
+  expect(restarted(8, 9.5))
+  expect(not restarted(9, 9.5))
+  expect(not restarted(8, 1.5), "the grant came after the restart")
+end)
+
 case("a leader knows that its own grant is committed", function()
   expect(not causes.lookup_before_commit(run_of(denial "lease ended early", {
     leads(9, "m2", 3), event(9.98, "m1", "commit", { index = 9 }), confirms(9.99, "m1", "Grant"),

@@ -312,15 +312,19 @@ local function commit_index(run, member, time)
   return line and line.commit or 0
 end
 
--- The leader that answered had just been elected, and did not know yet that the grant was committed.
+-- The member that answered as the leader had just been elected or restarted, and did not know yet that the grant was
+-- committed.
 function causes.lookup_before_commit(run)
   local finding, grant = run.finding, grant_of(run)
   if finding.evidence ~= "denied" or not (grant and grant.reply.member) or expiries(run)[1] then return false end
   local source = leaders.followed_by(run, finding.member, run.time)
   if not source or leaders.lost_election(run, source, run.time) then return false end
   local asked = run.time - 0.02 -- The reply has taken about that long at most.
-  local election = last(leaders.elections(run, source))
-  return evidence.is_recent(run, election, request_timeout(run, source)) and grant.time < election.time
+  local change = last(leaders.elections(run, source))
+  local restart = last(run:select("restart", nil, source))
+  if restart and not (change and change.time > restart.time) then change = restart end
+
+  return evidence.is_recent(run, change, request_timeout(run, source)) and grant.time < change.time
     and commit_index(run, source, asked) < commit_index(run, grant.reply.member, grant.reply.time)
     and not evidence.is_tampered(run, source, grant.time)
 end
