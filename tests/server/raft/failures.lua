@@ -1,6 +1,9 @@
 -- etcd's five failures, each such that it exposes the server's flaws of that kind. The checkers decide.
 local TIMEOUT = param("election", 500) * ms -- The server's own. E is what Faultline makes of it.
 local ONLY = param("only", "all") -- Names of scenarios.
+-- Between Maelstrom nodes, an entry and its acknowledgement can each be E / 10 late, which stops writes without an
+-- election if only one follower runs.
+local HAS_LATE_MESSAGES = param("maelstrom", false)
 
 -- A redirect could take a request to the other side of a partition.
 local function client(c, m, timeout)
@@ -142,7 +145,9 @@ failure("table", function(c)
   end)
 
   local outage = math.max(0, table.unpack(log.outages))
-  expect(math.abs(figures.write_gap - outage) <= math.max(0.2 * outage, 0.5*s),
+  local tolerance = math.max(0.2 * outage, 0.5*s)
+  if HAS_LATE_MESSAGES and fault == "follower" then tolerance = tolerance + 2 * E / 10 end
+  expect(math.abs(figures.write_gap - outage) <= tolerance,
     ("%s: the table has %.2f s, and the log %.2f s"):format(fault, figures.write_gap, outage))
 
   choose(c:members()):stop()

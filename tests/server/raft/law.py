@@ -49,6 +49,8 @@ def check_seed(seed):
         print('return require "packaging" {', *(f"{name} = {value!r}," for name, value in packaging.items()), "}", file=out)
     target = ["--server", out.name, "--seeds", f"{seed}..{seed}"]
     failures = ["run", "failures.lua", "--param", f"election={packaging['election']}", *target]
+    if packaging["protocol"] == "maelstrom":
+        failures += ["--param", "maelstrom=true"]
 
     result = run(*failures, "--param", f"only={FLAWS[flaw]},table")
     yield "sound", result, result.returncode == 0

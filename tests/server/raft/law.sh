@@ -19,6 +19,9 @@ command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$fault
 test_case "in this seed, a deposed leader acknowledges the final write"
 command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" 37002394 37002394
 
+test_case "in this seed, a late message between Maelstrom nodes stops writes while a follower is down"
+command_gives 0 '^0 exceptions' python3 "$root/tests/server/raft/law.py" "$faultline" 133778163 133778163
+
 test_case "strings supply the leader, each member's copy and deletions to the audit"
 echo 'return require "packaging" { driver = "all-strings", followers = "forward" }' >all.lua
 echo 'scenario "audit" { seeds = 1, run = function(c)
