@@ -252,8 +252,8 @@ static void print_corrections(FILE *out, const struct campaign_claims *claims)
     }
 
     if (count > 0) {
-        int used =
-            fprintf(out, "%zu claim%s only in a corrected form: ", count, count == 1 ? " holds" : "s hold");
+        int used = fprintf(out, "%zu claim%s only in a corrected form, which we tested instead: ", count,
+                           count == 1 ? " holds" : "s hold");
         sim_console_fill(out, used, 2, truths);
     }
 }
@@ -420,8 +420,9 @@ static void print_plain_exemptions(FILE *out, size_t weakened_count, uint64_t ex
                         weakened_count == 1 ? "check was" : "checks were");
     }
     if (exit_count > 0) {
-        sim_text_append_item(text, sizeof text, ", and ", "%" PRIu64 " %s, as the scenarios allow",
-                             exit_count, exit_count == 1 ? "process exited" : "processes exited");
+        sim_text_append_item(text, sizeof text, ", and ",
+                             "%" PRIu64 " %s for a cause that the checkers allow", exit_count,
+                             exit_count == 1 ? "process exited" : "processes exited");
     }
     if (text[0] != '\0') {
         fprintf(out, "exemptions: %s; -v says why\n", text);

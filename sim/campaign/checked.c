@@ -35,12 +35,12 @@ static const struct {
     {CHECK_BIT(WATCH), "watches", 0, false},
     {CHECK_BIT(PERMISSION), "permissions", 0, false},
     {MEMBERSHIP, "membership", 0, true},
-    {CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL), "crashes", 0, true},
+    {CHECK_BIT(ASSERTION) | CHECK_BIT(SURVIVAL), "the exits of processes", 0, true},
     {CHECK_BIT(PROGRESS) | CHECK_BIT(CATCH_UP), "recovery", 0, false},
     {CHECK_BIT(REFUSAL) | CHECK_BIT(REPLY), "error replies", 0, true},
     {TIMING, "timing", 0, true},
     {CHECK_BIT(ADAPTER), "the adapter's contract", 0, true},
-    {CHECK_BIT(EXPECT), "the script's assertions", 0, true},
+    {CHECK_BIT(EXPECT), "the scenario's own assertions", 0, true},
 };
 
 enum { SUBJECT_COUNT = sizeof subjects / sizeof subjects[0] };

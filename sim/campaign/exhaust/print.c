@@ -152,12 +152,10 @@ void exhaust_print_sample(FILE *out, const char *indent, const struct campaign_t
     if (steps->total == 0) {
         print_lines(out, indent, exhaust_summary_text(&map));
     } else {
-        fprintf(out, "%seach run crashes a member at one of %" PRIu64 " steps, such as a write or a sync",
+        fprintf(out,
+                "%seach run crashes a member at one of %" PRIu64
+                " steps, such as a write; a step has several runs\n",
                 indent, steps->total);
-        if (steps->by_status[EXHAUST_LEFT] > 0) {
-            fprintf(out, "; this sample leaves %" PRIu64 " not fully tried", steps->by_status[EXHAUST_LEFT]);
-        }
-        fputc('\n', out);
     }
     exhaust_map_release(&map);
 }

@@ -16,7 +16,7 @@ has 'faultline help verdicts#an-input-was-not-used'
 test_case "the first command names its invariants, and the claims that it has corrected"
 gives 0 "^checked: Raft's safety, linearizability, " run --brief "$here/../../../scenarios/failures/modes.lua" \
     "$here/../../../scenarios/failures/bootstrap.lua" "$here/../../../scenarios/failures/leader.lua" --claims --seeds 1 --param quick=true
-has '^2 claims hold only in a corrected form: only a member that knows of no leader'
+has '^2 claims hold only in a corrected form, which we tested instead: only a member'
 has '^checked: .*leases'
 
 test_case "an objective that is met says which rows count from the repair"
