@@ -362,17 +362,32 @@ case("a checkpoint overtakes a renewal only while that is held", function()
 end)
 
 case("a rejected write is replayed only if no later one was stored", function()
-  local function matches(crashed_at, checker)
-    return causes.rejected_write_replayed(run_of({ checker = checker, member = "m1", other_member = "m1" }, {
+  local function matches(crashed_at, finding)
+    return causes.rejected_write_replayed(run_of(finding or { member = "m1", other_member = "m1" }, {
       event(1, "c1", "invoke", { reply = { time = 2.01, revision = 5 } }),
       event(2.01, "c1", "return", { member = "m1", revision = 5 }), log(2, "m1", "failed to apply request: no space"),
       log(2.01, "m1", "alarm disarmed"), event(2.02, "c1", "return", { member = "m1", revision = 6 }),
-      event(crashed_at, "m1", "crash"), event(4, "m1", "restart"),
+      event(crashed_at, "m1", "crash"), event(4, "m1", "restart"), event(8, "m1", "crash"), event(8, "m1", "restart"),
     }))
   end
   expect(matches(2.05))
-  expect(not matches(2.05, "watch"))
+  expect(not matches(2.05, { checker = "watch", member = "m1", other_member = "m1" }))
   expect(not matches(3))
+
+  expect(matches(2.05, { member = "m1", rule = "revision without a write" }))
+  expect(not matches(2.05, { member = "m2", rule = "revision without a write" }))
+  expect(matches(2.05, { member = "m1", revision = 8, expected_revision = 6 }))
+  expect(not matches(2.05, { member = "m1", revision = 9, expected_revision = 6 }))
+end)
+
+case("a clock that steps back delays a lease only if its grant was sent before", function()
+  local function matches(jumped_at)
+    local finding = { renewal_sent_at = 2, renewed_at = 3, due_at = 9 }
+    local jump = event(jumped_at, "m1", "clock", { span = -5 })
+    return causes.wall_clock_lease(run_of(finding, { leads(1, "m1", 2), jump }))
+  end
+  expect(matches(2.5))
+  expect(not matches(1.5))
 end)
 
 case("renewals are misdirected only while they keep one connection busy", function()

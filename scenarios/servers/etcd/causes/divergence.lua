@@ -6,7 +6,7 @@
 --   hashes     One of etcd's corruption checks compares the two sides.
 local damage, evidence = require "causes.damage", require "causes.evidence"
 
-local last, started, covers, is_write = evidence.last, evidence.started, evidence.covers, evidence.is_write
+local last, covers, is_write = evidence.last, evidence.covers, evidence.is_write
 
 local causes = {}
 
@@ -286,39 +286,58 @@ function causes.diverging_transaction(run)
   return damages
 end
 
+---@param run table
+---@param rejection table the line of a write that an alarm has rejected
+---@param restart table of its member
+---@return boolean has_stored the member's database had committed a later write, and with it a later index, by then
+local function has_stored_later_write(run, rejection, restart)
+  local member, death = restart.machine, 0
+  for _, kind in ipairs { "crash", "power off", "stopped" } do
+    death = math.max(death, (last(run:select(kind, nil, member), restart.time) or { time = 0 }).time)
+  end
+
+  local before = 0
+  for _, call in ipairs(run:select("invoke")) do -- A request in flight may precede the rejected one in the log.
+    local may_precede = call.time <= rejection.time and call.reply and call.reply.time <= death
+    if may_precede then before = math.max(before, call.reply.revision) end
+  end
+
+  for _, reply in ipairs(run:select("return")) do
+    local is_later = reply.member == member and reply.time > rejection.time and reply.time < death
+    if is_later and reply.revision > before and evidence.running_time(run, member, reply.time, death) > 0.1 then
+      return true
+    end
+  end
+  return false
+end
+
+---@param finding table
+---@param member string
+---@param count integer of the writes that it has rejected
+---@return boolean is_ahead the finding fits a member that has applied those writes after all
+local function is_ahead(finding, member, count)
+  local gap = evidence.revisions_behind(finding) or 0
+  if math.abs(gap) > 2 * count then return false end -- A replayed put also lets a later deletion take a revision.
+
+  local has_surplus = gap < 0 or finding.rule == "revision without a write"
+  return finding.member == member and has_surplus or finding.other_member == member
+end
+
 -- The member rejected writes for lack of space, and had stored no later write when it restarted without the alarm. As
 -- above, its revisions then contradict those that clients have seen.
 function causes.rejected_write_replayed(run)
   if run.finding.checker == "watch" then return nil end -- A watch has the revisions of events, not the store's.
 
-  local rejections = run:select("log", "failed to apply request.*no space")
-  for _, rejection in ipairs(rejections) do
-    local member = rejection.machine
-    local restart = started(run, member)
-    local clearing = last(run:select("log", "alarm disarmed", member), restart)
-    if clearing and clearing.time > rejection.time and run.time - restart <= evidence.DORMANT_MAX then
-      local before, after, death = 0, 0, 0
-      for _, kind in ipairs { "crash", "power off", "stopped" } do
-        death = math.max(death, (last(run:select(kind, nil, member), restart) or { time = 0 }).time)
-      end
-      for _, call in ipairs(run:select("invoke")) do -- A request in flight may precede the rejected one in the log.
-        local reply = call.reply
-        local may_precede = call.time <= rejection.time and reply and reply.time <= death
-        if may_precede then before = math.max(before, reply.revision) end
-      end
-      for _, reply in ipairs(run:select("return")) do
-        local is_later = reply.member == member and reply.time > rejection.time and reply.time < death
-        if is_later and reply.revision > after and evidence.running_time(run, member, reply.time, death) > 0.1 then
-          after = reply.revision
-        end
-      end
-      local gap = evidence.revisions_behind(run.finding) or 0
-      local is_ahead = run.finding.member == member and gap < 0 or run.finding.other_member == member
-      local gap_max = 2 * #rejections -- A replayed put also lets the next deletion of its key take a revision.
-      if after <= before and is_ahead and math.abs(gap) <= gap_max
-        and not evidence.is_tampered(run, nil, rejection.time) then
-        return damage.cluster(restart)
-      end
+  for _, restart in ipairs(run:select("restart")) do
+    local member = restart.machine
+    local rejections = run:select("log", "failed to apply request.*no space", member)
+    local clearing = last(run:select("log", "alarm disarmed", member), restart.time)
+    local rejection = clearing and last(rejections, clearing.time)
+    local is_recent = run.time - restart.time <= evidence.DORMANT_MAX
+    if rejection and is_recent and is_ahead(run.finding, member, #rejections)
+      and not has_stored_later_write(run, rejection, restart)
+      and not evidence.is_tampered(run, nil, rejection.time) then
+      return damage.cluster(restart.time)
     end
   end
   return false

@@ -534,8 +534,9 @@ end
 -- The leader's clock stepped back during the countdown, by more than the lease is overdue.
 function causes.wall_clock_lease(run)
   local finding, election, delay = run.finding, last(leaders.elections(run)), 0
+  local counts_from = math.max(finding.renewal_sent_at or finding.renewed_at, election.time)
   for _, jump in ipairs(run:select("clock", nil, election.machine)) do
-    if jump.span and jump.span < 0 and jump.time >= math.max(finding.renewed_at, election.time) then
+    if jump.span and jump.span < 0 and jump.time >= counts_from then
       delay = delay - jump.span
     end
   end
