@@ -6,6 +6,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/tasks.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/text.h"
 #include "sim/target/hooks.h"

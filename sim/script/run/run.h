@@ -160,8 +160,6 @@ struct script_task *script_run_spawn(lua_State *lua, struct script_run *run, int
 /* A promise of the scenario is broken: the run ends, with what is said as its
  * finding, behind the script's file and line. */
 _Noreturn void script_fail(lua_State *lua, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* As script_fail, for a wait that this member has not met. The finding names it. */
-_Noreturn void script_fail_for_member(lua_State *lua, sim_machine_number member, const char *text);
 
 /* Prepare a wait; an error where nothing may wait. */
 struct script_wait *script_wait_begin(lua_State *lua, const char *what);

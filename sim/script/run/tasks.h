@@ -10,6 +10,8 @@ bool script_tasks_resume(struct script_run *run, struct script_stop *stop);
 /* Whether a violation ends the run. */
 bool script_run_is_violated(const struct script_run *run);
 
+/* As script_fail, for a wait that this member has not met. The finding names it. */
+_Noreturn void script_fail_for_member(lua_State *lua, sim_machine_number member, const char *text);
 /* Like script_push_failure, for an error that no server has caused. */
 int script_push_error(lua_State *lua, const char *code, bool is_unknown);
 
