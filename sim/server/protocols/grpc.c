@@ -4,8 +4,8 @@
  * silences its callbacks. Its code starts as a failure, so a stream that ends without a status never passes
  * for a success.
  *
- * After GOAWAY no stream can be opened. The channel disconnects once its unary calls have finished, and does not
- * wait for streaming calls, which may never end. */
+ * After GOAWAY no stream can be opened. The channel disconnects once its unary calls have finished or passed their
+ * deadlines, since a server that loses power meanwhile never ends them. It does not wait for streaming calls. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/server/protocols/grpc.h"
@@ -33,6 +33,7 @@ struct grpc_stream {
     int32_t id;
     void *call; /* NULL once cancelled. */
     bool is_streaming;
+    uint64_t deadline_ns; /* UINT64_MAX without a timeout. */
     struct base_buffer outgoing;
     size_t sent_bytes;
     struct base_buffer incoming;
@@ -45,13 +46,13 @@ struct grpc_stream {
 
 struct grpc_channel {
     struct grpc_events events;
+    const struct sim_world *world;
     struct tls_stream *connection; /* NULL once lost. */
     const char *scheme;
     nghttp2_session *session;
     struct grpc_stream *streams;
     struct base_buffer outgoing;
     struct base_buffer unread; /* Received while paused. */
-    uint32_t unary_count;
     bool is_ready;
     bool is_paused;
     bool is_pinged;
@@ -228,7 +229,6 @@ static int on_stream_close(nghttp2_session *session, int32_t id, uint32_t error,
     if (stream->next) {
         stream->next->previous = stream->previous;
     }
-    channel->unary_count -= !stream->is_streaming;
     if (is_http_error(stream) && stream->code == GRPC_NO_STATUS) {
         stream->code = code_of_http_status(stream->http_status);
         (void)snprintf(stream->text, sizeof stream->text, "HTTP status %d", stream->http_status);
@@ -260,6 +260,16 @@ static void disconnect(struct grpc_channel *channel)
     }
 }
 
+static bool awaits_reply(const struct grpc_channel *channel)
+{
+    for (const struct grpc_stream *stream = channel->streams; stream; stream = stream->next) {
+        if (!stream->is_streaming && sim_world_now(channel->world) <= stream->deadline_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void grpc_channel_flush(struct grpc_channel *channel)
 {
     const uint8_t *data = NULL;
@@ -274,7 +284,7 @@ void grpc_channel_flush(struct grpc_channel *channel)
         tls_send(channel->connection, base_buffer_view(&channel->outgoing));
         base_buffer_reset(&channel->outgoing);
     }
-    if (size < 0 || (channel->is_draining && channel->unary_count == 0) ||
+    if (size < 0 || (channel->is_draining && !awaits_reply(channel)) ||
         !nghttp2_session_want_read(channel->session)) {
         disconnect(channel);
     }
@@ -305,6 +315,7 @@ struct grpc_channel *grpc_channel_new(struct server_node *node, uint32_t address
     const struct tls_events tcp = {channel, on_connected, on_data, on_closed};
     nghttp2_session_callbacks *callbacks = NULL;
     channel->events = *events;
+    channel->world = node->world;
     base_buffer_init(&channel->outgoing, &server_memory);
     base_buffer_init(&channel->unread, &server_memory);
     if (nghttp2_session_callbacks_new(&callbacks) != 0) {
@@ -417,7 +428,10 @@ struct grpc_stream *grpc_stream_open(struct grpc_channel *channel, const struct 
         stream->next->previous = &stream->next;
     }
     channel->streams = stream;
-    channel->unary_count += !stream->is_streaming;
+    stream->deadline_ns = UINT64_MAX;
+    if (request->timeout_ns > 0 && timeout_ms <= TIMEOUT_MS_MAX) {
+        stream->deadline_ns = sim_world_now(channel->world) + request->timeout_ns;
+    }
     grpc_stream_write(stream, request->message);
     return stream;
 }

@@ -87,3 +87,18 @@ case("the built-in client uses the files in /etc/tls", { tls = true }, function(
   sleep(2*s)
   expect(client:put("k", "2"))
 end)
+
+case("a client reconnects to a member that lost power while it finished that client's call", {}, function(c, m)
+  local client = c:client { timeout = 2*s }
+  expect(client:put("k", "v"))
+  at("before:func (*EtcdServer).Range", { nth = 1, hold = 10*s }, function() end)
+  client:async("get", "k")
+  sleep(100*ms)
+  m:stop()
+  sleep(100*ms)
+  m:power_off()
+
+  m:restart()
+  c:await_healthy()
+  eventually(function() return client:get("k") == "v" end, { within = 10*s })
+end)
