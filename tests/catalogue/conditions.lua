@@ -639,6 +639,20 @@ case("the acknowledged author of a revision counts, not a call that timed out", 
   expect(not is_explained(put, delete))
 end)
 
+case("a call that timed out may write much later, but not the revision of an acknowledged put", function()
+  local function is_explained(other)
+    local put, delete = op("put", "1s", { key = "k" }), op("delete", "1s", { key = "j", range_end = "\0" })
+    local lost = call(1, "m1", "timeout", delete, put)
+    lost.reply.unknown = 1
+    return "m1 key k" == damaged(causes.recreated_key_compacted(run_of({ checker = "assertion", member = "m1" }, {
+      lost, event(5, "c2", "return", { revision = 2 }), log(6, "m1", "compact tree index 2"),
+      log(10, "m1", 'range failed to find revision pair "revision-main":2'), other,
+    })))
+  end
+  expect(is_explained())
+  expect(not is_explained(call(4, "m1", "ok", op("put", "", { key = "k" }))))
+end)
+
 case("a compaction takes only the events of its revisions", function()
   local function compacted(revision, range_end)
     local finding = { member = "m1", client = "c2", key = "k", revision = 2, start_revision = 2, sent_at = 1 }

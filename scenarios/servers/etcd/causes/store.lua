@@ -38,7 +38,19 @@ local SENDER = "(*serverWatchStream).sendLoop"
 local COMPACTION_STARTS = { "store.index: compact", "compact tree index" } -- Without and with the zap logger.
 local RESTORED = "restore[d last]* compact"
 
--- A call of unknown outcome counts if the revision first appeared during it, or within a second of its end.
+---@param run table
+---@param revision integer
+---@return boolean is_taken an acknowledged put has made that revision
+local function is_of_acknowledged_put(run, revision)
+  for _, call in ipairs(run:select("invoke", { request_name = "Kv" })) do
+    local op, reply = (call.operations or {})[1], call.reply
+    local is_put = op and op.kind == "put" and op.branch == ""
+    if is_put and reply and reply.status_name == "ok" and reply.revision == revision then return true end
+  end
+  return false
+end
+
+-- A call of unknown outcome can take effect at any later time, unless the revision is another call's.
 ---@param run table
 ---@param call table
 ---@param revision integer
@@ -47,7 +59,7 @@ local function wrote(run, call, revision)
   if not call.reply then return false end
   if call.reply.unknown == 0 then return call.reply.revision == revision end
   for _, reply in ipairs(run:select("return")) do
-    if reply.revision >= revision then return reply.time > call.time and reply.time < call.reply.time + 1 end
+    if reply.revision >= revision then return reply.time > call.time and not is_of_acknowledged_put(run, revision) end
   end
   return false
 end
