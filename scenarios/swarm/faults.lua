@@ -534,7 +534,10 @@ function faults.await_answer(swarm, prober)
   faults.await_leader(swarm, 30 * swarm.world.cluster.election + 30*s)
   eventually(function()
     ask_again(swarm.c)
-    return (prober:put("rest", new_value("x")))
+    local has_written, err = prober:put("rest", new_value("x"))
+    local is_over_quota = not has_written and err.code == "no space" and swarm.world.cluster.quota
+    if is_over_quota then return (prober:delete("rest")) end -- A deletion is a write that the alarm admits.
+    return has_written
   end, { within = swarm.world.answers.within, every = 100*ms })
 end
 

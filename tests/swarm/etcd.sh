@@ -32,6 +32,21 @@ sequence 0 'runs\?: a member died while it installed a snapshot' interrupted_sna
 test_case 'a learner does not keep the store full'
 sequence 0 '1 held' full_store --param features=quota --param members=2 --param learners=1
 
+test_case 'a wait for service accepts a space alarm only if the fuzzer has set a quota'
+cp -RL "$root/scenarios/swarm" copy
+cat >copy/alarm.lua <<'LUA'
+local faults = require "faults"
+scenario "alarm" { seeds = 1, cluster = { members = 1, quota = 64*KiB }, run = function(c)
+  c:await_healthy()
+  local client = c:client()
+  while client:put("large", ("x"):rep(16*KiB)) do sleep(100*ms) end
+  local cluster = { election = 1*s, quota = param("has_quota", true) and 64*KiB or nil }
+  faults.await_answer({ c = c, world = { cluster = cluster, answers = { within = 3*s } } }, client)
+end }
+LUA
+on_etcd 0 '1 held' run copy/alarm.lua
+on_etcd 1 'did not become true' run copy/alarm.lua --param has_quota=false
+
 # This copy overlooks the user's flags, which therefore act like regressions.
 cp -RL "$root/scenarios/swarm" blind
 sed -i 's/^function api.has_flag(c, flag)$/& do return false end/' blind/etcd/api.lua
