@@ -7,5 +7,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../../helpers.sh"
 [ "${2:-}" = 1 ] || skip "the build has no libedit"
 
+# libedit never frees the names that el_set copies. Only the slow unwinder sees that function in their stacks.
+printf 'leak:el_set\n' >suppressions
+export LSAN_OPTIONS="suppressions=$PWD/suppressions:print_suppressions=0:fast_unwind_on_malloc=0"
+
 command_gives 0 'the terminal works' python3 "$here/terminal.py" "$faultline"
 finish
