@@ -35,6 +35,7 @@ target_sources(faultline PRIVATE
     help_api.c
     help_page.c
     help_search.c
+    help_terms.c
     manual_pages.c
     init.c
     init_description.c

@@ -2,6 +2,7 @@
 #include "sim/cmd/faults.h"
 
 #include "sim/base/console.h"
+#include "sim/cmd/manual_pages.h"
 #include "sim/world/faults/table.h"
 
 #include <string.h>
@@ -112,21 +113,6 @@ void cmd_faults_print_tables(FILE *out)
     print_step_faults(out);
 }
 
-/* Keeps the text of each Markdown link, and drops its target. */
-static const char *without_links(const char *markdown, char *out, size_t capacity)
-{
-    size_t size = 0;
-    for (const char *at = markdown; *at != '\0' && size + 1 < capacity; at++) {
-        if (at[0] == ']' && at[1] == '(' && strchr(at, ')')) {
-            at = strchr(at, ')');
-        } else if (*at != '[') {
-            out[size++] = *at;
-        }
-    }
-    out[size] = '\0';
-    return out;
-}
-
 bool cmd_faults_print_entry(const char *name, FILE *out)
 {
     enum sim_fault_kind kind = sim_fault_kind_named(name, strlen(name), 0);
@@ -143,7 +129,8 @@ bool cmd_faults_print_entry(const char *name, FILE *out)
     (void)fputc('\n', out);
     if (row->effect) {
         char effect[512];
-        (void)sim_console_print(out, 6, "      %s", without_links(row->effect, effect, sizeof effect));
+        (void)sim_console_print(out, 6, "      %s",
+                                cmd_page_without_links(row->effect, effect, sizeof effect));
     }
     return true;
 }

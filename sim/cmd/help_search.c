@@ -7,6 +7,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/faults.h"
 #include "sim/cmd/find.h"
+#include "sim/cmd/help_terms.h"
 #include "sim/cmd/manual_pages.h"
 #include "sim/script/script.h"
 
@@ -281,6 +282,7 @@ int cmd_help_search(const struct cmd_line *line)
     if (line->word_count == 1 && cmd_faults_print_entry(line->words[0], stdout)) {
         count++;
     }
+    count += cmd_help_print_definitions(line);
     count += print_best(index, ENTRY_OPTION, OPTIONS_MAX, "options:");
     count += print_best(index, ENTRY_SECTION, RESULTS_MAX, "sections of the manual:");
     (void)sqlite3_close(index);

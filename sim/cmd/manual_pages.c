@@ -110,3 +110,17 @@ bool cmd_pages_visit(void (*visit)(void *context, const char *name, const struct
     free((void *)entries);
     return count > 0;
 }
+
+const char *cmd_page_without_links(const char *markdown, char *out, size_t capacity)
+{
+    size_t size = 0;
+    for (const char *at = markdown; *at != '\0' && size + 1 < capacity; at++) {
+        if (at[0] == ']' && at[1] == '(' && strchr(at, ')')) {
+            at = strchr(at, ')');
+        } else if (*at != '[') {
+            out[size++] = *at;
+        }
+    }
+    out[size] = '\0';
+    return out;
+}

@@ -33,6 +33,8 @@ bool cmd_page_read(const char *path, struct cmd_page *page);
 void cmd_page_release(struct cmd_page *page);
 /* The anchor of a heading follows GitHub's rule, as the manual's links do. */
 void cmd_page_anchor(const char *title, char anchor[CMD_ANCHOR_BYTES]);
+/* Keeps the text of each Markdown link, and drops its target. Returns `out`. */
+const char *cmd_page_without_links(const char *markdown, char *out, size_t capacity);
 
 /* Visits all pages but the index, in the order of their names. Returns false if the manual is missing. */
 bool cmd_pages_visit(void (*visit)(void *context, const char *name, const struct cmd_page *page),

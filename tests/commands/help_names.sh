@@ -35,6 +35,22 @@ while read -r name; do
 done <names
 gives 0 '^  port_cut, which a scenario injects with c:cut(a, b, {port=})$' help port_cut
 
+test_case "each checker and each term of the glossary is defined"
+"$faultline" list --checks | cut -d' ' -f1 >names
+is "the first checker" election "$(head -1 names)"
+while read -r name; do
+    gives 0 '^checker:$' help "$name" </dev/null
+done <names
+sed -n '/^## Glossary/,$s/^| \([^|]*\) | .*/\1/p' "$root/scenarios/manual/concepts.md" | sed '1d; s/, /\n/' >names
+has '^final write$' names
+while read -r name; do
+    "$faultline" help "$name" >out 2>&1 </dev/null || fail "help does not know $name"
+    grep -q '^term:$\|^usage:' out || fail "help does not define $name"
+done <names
+gives 0 '^      A run with a crash, or another fault of `--exhaust`, at one step' help crash run
+gives 0 '^sections of the manual' help term
+lacks '^term:'
+
 test_case "a function's name that is also a page's leaves the path alone on standard output"
 is "the page" "$root/scenarios/manual/client.md" "$(realpath "$("$faultline" help client 2>/dev/null)")"
 finish
