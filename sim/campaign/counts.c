@@ -296,19 +296,22 @@ static void add_lease_reads(const struct campaign_tally *tallies, size_t tally_c
     }
 }
 
-static void add_totals(const struct campaign_tally *tallies, size_t tally_count, bool is_short,
+/* Only ALL_COUNTS includes Faultline's own reads of leases. */
+enum detail { SHORT_LAYOUT, CI_LOG, ALL_COUNTS };
+
+static void add_totals(const struct campaign_tally *tallies, size_t tally_count, enum detail detail,
                        struct campaign_count_lines *out)
 {
     bool has_assertions = false;
     uint64_t assertions =
         campaign_count_of(tallies, tally_count, CHECK_EVIDENCE_ASSERTIONS_READ, "", &has_assertions);
     add_longest_fault(tallies, tally_count, out);
-    if (is_short) {
-        add_late_expiry(tallies, tally_count, out);
-    } else {
+    if (detail == ALL_COUNTS) {
         add_lease_reads(tallies, tally_count, out);
+    } else {
+        add_late_expiry(tallies, tally_count, out);
     }
-    if (is_short ? assertions > 0 : has_assertions) {
+    if (detail == SHORT_LAYOUT ? assertions > 0 : has_assertions) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
     }
 
@@ -341,7 +344,7 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
 {
     out->count = 0;
     add_faults(tallies, tally_count, false, out);
-    add_totals(tallies, tally_count, false, out);
+    add_totals(tallies, tally_count, ALL_COUNTS, out);
     add_warnings(tallies, tally_count, false, out);
 }
 
@@ -361,16 +364,19 @@ void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies
         add_faults(tallies, tally_count, true, &lines);
         print_lines(out, &lines);
         campaign_checked_print(out, tallies, tally_count);
-        add_totals(tallies, tally_count, true, &lines);
+        add_totals(tallies, tally_count, SHORT_LAYOUT, &lines);
     }
     add_warnings(tallies, tally_count, true, &lines);
     print_lines(out, &lines);
 }
 
-void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
+void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
+                           bool with_reads)
 {
-    struct campaign_count_lines lines;
+    struct campaign_count_lines lines = {0};
     campaign_reached_print(out, tallies, tally_count);
-    campaign_count_lines(tallies, tally_count, &lines);
+    add_faults(tallies, tally_count, false, &lines);
+    add_totals(tallies, tally_count, with_reads ? ALL_COUNTS : CI_LOG, &lines);
+    add_warnings(tallies, tally_count, false, &lines);
     print_lines(out, &lines);
 }

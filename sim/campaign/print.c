@@ -4,6 +4,7 @@
 
 #include "sim/base/console.h"
 #include "sim/base/console_filter.h"
+#include "sim/campaign/checked.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/counts.h"
@@ -671,7 +672,7 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (has_remarks) {
         campaign_short_print_remarks(printer, campaign);
     } else if (is_plain || campaign->options->plan.plant) {
-        campaign_counts_print(out, campaign->tallies, campaign->tally_count);
+        campaign_counts_print(out, campaign->tallies, campaign->tally_count, !printer->is_ci_log);
         campaign_warnings_print(out, campaign, false);
     } else {
         campaign_objectives_print(out, campaign->tallies, campaign->tally_count);
@@ -679,6 +680,9 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     }
     if (!has_remarks) {
         campaign_posix_findings_print(out, campaign);
+    }
+    if (is_plain && printer->is_ci_log && campaign_conclude(campaign).verdict == CAMPAIGN_VERDICT_HELD) {
+        campaign_checked_print(out, campaign->tallies, campaign->tally_count);
     }
     if (printer->volume != CAMPAIGN_QUIET &&
         ((!printer->is_brief && !printer->is_short) || campaign_checkers_disabled(checkers) != 0)) {

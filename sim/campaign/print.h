@@ -24,6 +24,7 @@ struct campaign_printer {
     const struct campaign_failure *last; /* With is_short: the failure that `last` stands for, or NULL. */
     bool is_replaying; /* With is_short: omit the pointer to `replay`. */
     bool has_drawn; /* With is_short: omit the pointer to --html. */
+    bool is_ci_log; /* Say what was checked, and omit the counts of Faultline's own reads. */
 };
 
 /* Colour is for terminals, and for those who have not said NO_COLOR. */

@@ -334,6 +334,7 @@ static void prepare(struct run *run)
     run->printer.with_demands = run->command->kind == CAMPAIGN_EXPERIMENTS;
     run->printer.is_brief = run->printer.is_brief && run->printer.volume != CAMPAIGN_LOUD;
     run->printer.is_short = run->printer.volume != CAMPAIGN_LOUD && cmd_layout_is_short();
+    run->printer.is_ci_log = run->printer.volume != CAMPAIGN_LOUD && cmd_layout_is_ci_log();
     campaign_progress_init(&run->progress, stderr);
     if (run->printer.volume == CAMPAIGN_QUIET) {
         run->progress.interval_ns = 0;

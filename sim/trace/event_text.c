@@ -300,6 +300,10 @@ static uint32_t field_of(const struct view *view, const struct reference *refere
 
 static bool holds(const struct view *view, const struct reference *reference)
 {
+    if (is_text(reference) && reference->word) {
+        return view->text.size == reference->word_size &&
+               memcmp(view->text.data, reference->word, reference->word_size) == 0;
+    }
     if (is_text(reference)) {
         return view->text.size > 0;
     }

@@ -129,8 +129,8 @@ struct sim_call {
     struct wire_message *request;
     uint32_t request_bytes;
     uint64_t began_ns;
-    bool is_for_one;                /* Of its endpoints. */
-    sim_machine_number only_member; /* That endpoint, or 0. */
+    bool is_for_one;                /* The caller chose one member, so the client tries no other. */
+    sim_machine_number only_member; /* The chosen member, or 0. */
 };
 
 struct sim_watcher {

@@ -89,6 +89,21 @@ done
 test_case "so does a failure that cannot be stored"
 (export XDG_CACHE_HOME="$work/holds.lua" && gives 1 ' replay fails.lua --seed 1' run fails.lua --seeds 1)
 
+test_case "-v explains each step of a member's start"
+gives 0 ' start-up step "ids": has computed the ids of the cluster and its members$' replay holds.lua --seed 1 -v
+has ' starts to time leases, as leader of term [0-9]*$'
+sed -n '/step_kinds.KIND_MAX. = /,/^}/p' "$root/sim/world/point.c" | grep -o '"[a-z]*"' | tr -d '"' | sort >steps
+has '^raft$' steps
+is "the explained steps" "$(cat steps)" "$(sed -n 's/.*{?text=\([a-z]*\)}: .*/\1/p' "$root/sim/trace/events.def" | sort)"
+
+test_case "a CI log says what a pass has checked"
+(
+    export CI=true
+    gives 0 "^checked: Raft's safety" run holds.lua --seeds 1
+    gives 1 '^checkers: ' run fails.lua --seeds 1
+    lacks '^checked: '
+)
+
 test_case "of several failures, one is last, and a repeated one has a line"
 {
     scenario unjudged 'c:client():put("k", string.rep("x", 2*MiB))'

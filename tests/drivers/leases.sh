@@ -50,6 +50,14 @@ others() {
     write_case 'for _, ttl in ipairs { 3*s, 5*s, 10*hour } do cli:put("k" .. ttl, "v", { lease = cli:grant(ttl) }) end'
     gives 0 'leases with keys: 3; seen just before the earliest end: 2; seen gone: 2' run case.lua --server driver.lua
 
+    test_case "a CI log leaves those counts to -v"
+    (
+        export CI=true FAULTLINE_OUTPUT=
+        gives 0 '^checked: .*leases' run case.lua --server driver.lua
+        lacks 'leases with keys'
+        gives 0 '^leases with keys: 3' run case.lua --server driver.lua -v
+    )
+
     test_case "Faultline's reads count in no metric"
     write_case 'cli:put("k", "v", { lease = cli:grant(3*s) })
       local before = c:leader().requests_served
