@@ -401,6 +401,7 @@ struct sim_world {
         uint64_t failed;  /* Those whose reads in this round did not all succeed. */
         uint32_t in_flight;
         uint64_t next_round_ns;
+        uint64_t proxy_ready_ns; /* As in struct check_final_reader. */
     } final_reads;
     struct plant *plant; /* NULL without --plant. */
     struct sim_served *served;

@@ -10,6 +10,8 @@ struct check_final_reader {
     uint64_t members;  /* Bit n - 1 for each member n that should serve reads. */
     uint64_t failed;   /* Those whose reads in the last round did not all succeed. */
     uint64_t limit_ns; /* For all rounds together. */
+    /* Until then, a proxy's connections to the members may be backing off after a fault. */
+    uint64_t proxy_ready_ns;
     /* Not 0 if followers are known to pass reads on. It is the member to ask for every key, best the leader. */
     uint32_t main_member;
     void *context;

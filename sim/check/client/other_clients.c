@@ -45,6 +45,17 @@ const char *check_proxy_host(const struct check_clients *clients, uint32_t clien
     return proxy ? proxy->host : NULL;
 }
 
+uint64_t check_proxy_members(const struct check_clients *clients, uint32_t client, uint32_t member)
+{
+    const char *host = check_proxy_host(clients, client, member);
+    for (uint32_t slot = 0; host && slot < clients->observed.count; slot++) {
+        if (strcmp(clients->observed.at[slot].name, host) == 0) {
+            return clients->observed.at[slot].members;
+        }
+    }
+    return 0;
+}
+
 void check_client_proxy(struct check *check, uint32_t client, uint32_t member, const char *host,
                         uint16_t port)
 {

@@ -46,6 +46,8 @@ void check_watch_closed(struct check *check, uint32_t client, uint64_t id);
 void check_watch_refused(struct check *check, uint64_t now, uint32_t client, uint64_t id);
 /* Whether an open watch passes through a proxy on this machine. */
 bool check_is_proxy_of_watch(const struct check *check, const char *host);
+/* The process on this machine has ended. A watch through it has lost its connection, even if no reset says so. */
+void check_proxy_ended(struct check *check, uint64_t now, const char *host);
 /* The client has let flow control stop this watch, so a delay is not the member's fault. */
 void check_watch_throttled(struct check *check, uint32_t client, uint64_t id);
 

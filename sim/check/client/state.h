@@ -232,6 +232,7 @@ struct seen_member {
 
 struct seen_client {
     char name[64];
+    uint64_t members; /* Bit n - 1 for each member n that has received a request from it. */
 };
 
 struct seen_proxy {
@@ -420,6 +421,7 @@ struct check_clients {
 
     uint64_t final_stamp; /* When the final reads began; UINT64_MAX before. */
     uint64_t final_ns;
+    uint64_t proxy_ready_ns; /* As in struct check_final_reader. */
     uint64_t final_members; /* The members that have answered them. */
     uint64_t final_sampled; /* The members that were last asked for only one of several keys. */
     uint64_t
@@ -508,6 +510,8 @@ bool check_revision_is_kept(struct check_clients *clients, const struct seen_clu
 uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, uint32_t member);
 /* NULL if the client reaches that member directly. */
 const char *check_proxy_host(const struct check_clients *clients, uint32_t client, uint32_t member);
+/* The members that the client's proxy has sent requests to; 0 if it has sent none, or there is no proxy. */
+uint64_t check_proxy_members(const struct check_clients *clients, uint32_t client, uint32_t member);
 /* A proxy has answered a serializable request at `revision`. */
 void check_proxy_cache(struct check_clients *clients, const struct seen_cluster *cluster,
                        const struct seen_request *request, int64_t revision);

@@ -127,6 +127,9 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
     if (now >= clients->sweep_ns) {
         drop_old_requests(clients);
     }
+    if (check_client_is_observed(client)) {
+        clients->observed.at[client - CHECK_FIRST_OBSERVED_CLIENT].members |= UINT64_C(1) << (member - 1);
+    }
     const struct wire_request *sent = &message->request;
     bool is_proxied = check_proxy_port(clients, client, member) != 0;
     struct seen_request *request = CHECK_PUSH(clients->requests);

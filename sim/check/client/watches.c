@@ -415,10 +415,21 @@ static struct change overdue_message(struct check_clients *clients, const struct
     return owed.kind == CHANGE_NONE && is_open ? undated_delete(clients, watch, through) : owed;
 }
 
+/* From when the final checks expect events on this path. A proxy has several connections to the members, so its reply to
+ * a read does not show that the one with the watch has resumed. */
+static uint64_t path_ready_ns(const struct check_clients *clients, uint32_t client, uint32_t member)
+{
+    bool is_proxied = check_proxy_port(clients, client, member) != 0;
+    if (is_proxied && clients->proxy_ready_ns > clients->final_ns) {
+        return clients->proxy_ready_ns;
+    }
+    return clients->final_ns;
+}
+
 /* A reply on the watch's own connection proves that events could have arrived too. */
 static void check_not_stalled(struct check_clients *clients, const struct seen_request *request)
 {
-    uint64_t active_ns = clients->final_ns;
+    uint64_t active_ns = path_ready_ns(clients, request->client, request->member);
     const struct seen_watch *stalled = NULL;
     for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
         const struct seen_watch *watch = &clients->watches.at[slot];
@@ -710,16 +721,32 @@ void check_watch_refused(struct check *check, uint64_t now, uint32_t client, uin
     }
 }
 
+static bool passes_through(const struct check_clients *clients, const struct seen_watch *watch,
+                           const char *host)
+{
+    const char *proxy = check_proxy_host(clients, watch->client, watch->member);
+    return proxy && strcmp(proxy, host) == 0;
+}
+
 bool check_is_proxy_of_watch(const struct check *check, const char *host)
 {
     for (uint32_t slot = 0; check->clients && slot < check->clients->watches.count; slot++) {
         const struct seen_watch *watch = &check->clients->watches.at[slot];
-        const char *proxy = check_proxy_host(check->clients, watch->client, watch->member);
-        if (proxy && !watch->is_closed && strcmp(proxy, host) == 0) {
+        if (!watch->is_closed && passes_through(check->clients, watch, host)) {
             return true;
         }
     }
     return false;
+}
+
+void check_proxy_ended(struct check *check, uint64_t now, const char *host)
+{
+    for (uint32_t slot = 0; check->clients && slot < check->clients->watches.count; slot++) {
+        struct seen_watch *watch = &check->clients->watches.at[slot];
+        if (watch->disconnected_ns == 0 && passes_through(check->clients, watch, host)) {
+            watch->disconnected_ns = now;
+        }
+    }
 }
 
 void check_client_disconnected(struct check *check, uint64_t now, uint32_t client, uint64_t connection)
@@ -803,9 +830,17 @@ void check_watches_batch(struct check *check, uint64_t now, uint32_t client, uin
 }
 
 /* The watch still lags, and no reply has shown that its connection works. It is excused only if that connection, or
- * the run, ended before the message was overdue. */
-static void give_up(struct check_clients *clients, const struct seen_watch *watch)
+ * the run, ended before the message was overdue, or if its proxy has reached none of the `members` that still serve. */
+static void give_up(struct check_clients *clients, const struct seen_watch *watch, uint64_t members)
 {
+    uint64_t behind_proxy = check_proxy_members(clients, watch->client, watch->member);
+    if (behind_proxy != 0 && (behind_proxy & members) == 0) {
+        check_clients_limit(
+            clients, CHECK_BIT(WATCH),
+            "a watch's proxy used only members that are gone, so its last events are unchecked");
+        return;
+    }
+
     struct change owed = overdue_message(clients, watch);
     uint64_t since_ns = watch->active_ns;
     uint64_t until_ns = watch->disconnected_ns != 0 ? watch->disconnected_ns : clients->now;
@@ -837,6 +872,8 @@ bool check_watches_probe(struct check_clients *clients, const struct check_final
     const struct wire_request probe = {.kind = WIRE_KV,
                                        .op = {.kind = KV_RANGE, .key = base_bytes_of("faultline/probe")}};
     struct check_table probed = {0};
+    clients->proxy_ready_ns = reader->proxy_ready_ns;
+
     /* Sending may add watches, so each is copied first. */
     for (uint32_t slot = 0; slot < clients->watches.count; slot++) {
         const struct seen_watch watch = clients->watches.at[slot];
@@ -850,9 +887,9 @@ bool check_watches_probe(struct check_clients *clients, const struct check_final
             close_watch(clients, &clients->watches.at[slot]);
         } else if (overdue_message(clients, &watch).kind == CHANGE_NONE) {
             continue;
-        } else if (clients->now >= clients->final_ns + 2 * CHECK_GRACE_NS ||
+        } else if (clients->now >= path_ready_ns(clients, watch.client, watch.member) + 2 * CHECK_GRACE_NS ||
                    clients->now > clients->final_ns + reader->limit_ns) {
-            give_up(clients, &watch);
+            give_up(clients, &watch, reader->members);
         } else {
             check_table_add(&probed, path, slot);
             if (may_send) {

@@ -6,6 +6,7 @@
 #include "sim/check/workloads/operations.h"
 #include "sim/target/hooks.h"
 #include "sim/world/client/operation.h"
+#include "sim/world/faults/hindrance.h"
 #include "sim/world/inside.h"
 
 #define ROUND_NS UINT64_C(1000000000)
@@ -84,12 +85,20 @@ static uint32_t choose_main_member(struct sim_world *world, uint64_t members)
     return (uint32_t)__builtin_ctzll(members) + 1;
 }
 
+static uint64_t find_proxy_ready_ns(const struct sim_world *world)
+{
+    const struct sim_hindrance_query query = {.scope = sim_scope_among(SIM_EVERY_MACHINE),
+                                              .resources = SIM_HINDERS_ALL};
+    return sim_fault_last_effect(world, query, SIM_BACKOFF_CLIENT, true).end_ns;
+}
+
 static struct check_final_reader reader_of(struct sim_world *world, uint64_t members)
 {
     return (struct check_final_reader){
         .members = members & world->final_reads.members,
         .failed = world->final_reads.failed,
         .limit_ns = world->options.limit_ns / 2 < LIMIT_NS ? world->options.limit_ns / 2 : LIMIT_NS,
+        .proxy_ready_ns = world->final_reads.proxy_ready_ns,
         .main_member = choose_main_member(world, members & world->final_reads.members),
         .context = world,
         .send = send_read,
@@ -104,6 +113,7 @@ bool sim_final_reads_done(struct sim_world *world, uint64_t members)
     }
     if (world->final_reads.client == 0) {
         world->final_reads.members = members;
+        world->final_reads.proxy_ready_ns = find_proxy_ready_ns(world);
     }
     const struct check_final_reader reader = reader_of(world, members);
     bool may_send = world->now_ns >= world->final_reads.next_round_ns;

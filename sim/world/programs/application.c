@@ -165,12 +165,14 @@ void sim_apps_end(struct sim_world *world)
     }
     for (uint32_t i = 1; i <= world->apps.count; i++) {
         struct sim_machine *machine = app_at(world, SIM_MACHINES_MAX + i);
-        bool is_still_needed =
-            machine->number == world->registry || check_is_proxy_of_watch(world->check, machine->name);
+        bool is_proxy = check_is_proxy_of_watch(world->check, machine->name);
+        bool is_still_needed = is_proxy || machine->number == world->registry;
         if (machine->is_alive && !is_still_needed) {
             (void)snprintf(machine->exit, sizeof machine->exit, "the scenario has ended");
             sim_emit_text(world, SIM_EVENT_STOPPED, machine->number, NULL, base_bytes_of(machine->exit));
             sim_machine_end(machine, SIM_DOOM_NONE, false);
+        } else if (is_proxy && machine->is_paused) {
+            (void)sim_member_resume(world, machine->number);
         }
     }
 }

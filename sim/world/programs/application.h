@@ -123,7 +123,7 @@ void sim_app_tell(struct sim_world *world, const struct sim_app_report *report);
 void sim_app_note(struct sim_world *world, sim_machine_number app, struct base_bytes line);
 
 /* Ends all applications, and forgets the reports that are still queued. The discovery service keeps running, and so
- * does the proxy of an open watch, because the final checks read through it. */
+ * does the proxy of an open watch, because the final checks read through it. That proxy resumes if it is paused. */
 void sim_apps_end(struct sim_world *world);
 void sim_apps_drop_reports(struct sim_world *world);
 

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "sim/check/client/other_clients.h"
 #include "sim/disk/strict.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/exits.h"
@@ -72,6 +73,7 @@ void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool 
 
     if (machine->role == SIM_ROLE_APPLICATION) {
         machine->as_app.status = killed_by != SIM_DOOM_NONE ? 128 + SIGKILL : machine->as_app.status;
+        check_proxy_ended(world->check, world->now_ns, machine->name);
         world->target->apps->kill(machine);
         sim_disk_crash(machine->disk);
         return;

@@ -47,14 +47,6 @@ write_case 'c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--lis
     expect(not c:client { endpoints = "a1:23790", reconnect = 1*s }:put("k", "v"))'
 on_etcd 1 'put "k" = "v" .* from a1:23790' run case.lua
 
-test_case "the final checks of a watch read through its proxy"
-write_case 'c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790", "--data-dir=/tmp/p" }
-    local cli = c:client { endpoints = "a1:23790", timeout = 3*s, reconnect = 1*s }
-    eventually(function() return cli:put("k", "v") end)
-    expect(cli:watch("", { ["end"] = "\0" }))'
-on_etcd 0 ' 1 held' run case.lua -v
-lacks 'a watch lost its connection'
-
 test_case "the retention on a command line needs no exemption"
 strict 'etcd compacts by itself' --server-args '--auto-compaction-retention=1 -auto-compaction-retention 2s'
 finish

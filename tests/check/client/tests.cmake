@@ -6,7 +6,7 @@ faultline_test(check client SOURCES test_decoders.c test_leases.c test_ledger.c 
     test_services.c
     test_inheritance.c
     NEEDS faultline_server PkgConfig::FAULTLINE_GRPC)
-foreach(name blind_spots others)
+foreach(name blind_spots others proxy)
     faultline_test_script(clients_${name} "server;unsanitized" check/client/${name}.sh $<TARGET_FILE:faultline>)
 endforeach()
 faultline_test_script(clients_drivers "server" check/client/drivers.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})

@@ -61,9 +61,10 @@ static raft_term healthy_term(const struct sim_machine *client)
             return 0;
         }
 
-        /* A proxy may be down without a fault, since most applications stop when the script ends. */
+        /* A proxy may have exited without a fault. After healing, only the checker of watches reads through it, and
+         * that checker decides what a failed read means. */
         sim_machine_number proxy = client->as_client.proxies[endpoint - 1];
-        if (proxy != 0 && !sim_machine_at(world, proxy)->is_alive) {
+        if (proxy != 0 && (world->is_healed || !sim_machine_at(world, proxy)->is_alive)) {
             return 0;
         }
         endpoints |= ending_bit(endpoint);
