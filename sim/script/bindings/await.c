@@ -1,6 +1,7 @@
 /* Native waits for a state of the cluster: looked at when something has changed, and
  * given up, with the scenario, at their deadline. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/text.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/bindings/cluster.h"
@@ -11,6 +12,7 @@
 #include "sim/script/text.h"
 #include "sim/target/hooks.h"
 #include "sim/world/client/load.h"
+#include "sim/world/client/load_clients.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/ending/evidence/exits.h"
 #include "sim/world/ending/evidence/served.h"
@@ -186,6 +188,12 @@ static bool can(const struct sim_world *world, enum sim_capability capability)
     return sim_target_can(sim_world_options(world)->target, capability);
 }
 
+/* A stopped load's client keeps the lock that it holds, so the deadline does not depend on those that wait for it. */
+static bool have_loads_ended(const struct sim_world *world, const struct script_wait *wait)
+{
+    return sim_loads_are_idle(world) || (wait->is_late && !sim_loads_await_replies(world));
+}
+
 static bool has_converged(struct script_run *run, struct script_wait *wait)
 {
     struct sim_world *world = run->world;
@@ -193,7 +201,7 @@ static bool has_converged(struct script_run *run, struct script_wait *wait)
     sim_machine_number leader = sim_leader(world);
     struct sim_member_view first;
     leader = leader != 0 ? leader : stand_in_leader(world);
-    if (!script_leader_is_settled(run, wait) || leader == 0 || !sim_loads_are_idle(world)) {
+    if (!script_leader_is_settled(run, wait) || leader == 0 || !have_loads_ended(world, wait)) {
         return false;
     }
     sim_member_view(world, leader, false, &first);
@@ -237,6 +245,9 @@ static _Noreturn void fail_diverged(lua_State *lua, const struct script_wait *wa
             (void)snprintf(states + used, sizeof states - used, "; %s applied %llu, hash %s", view.name,
                            (unsigned long long)view.applied, hash);
         }
+    }
+    if (sim_loads_await_replies(world)) {
+        sim_text_append(states, sizeof states, "; a load still waits for a reply");
     }
     script_cluster_print(world, members);
     script_text_duration(wait->within_ns, within);

@@ -543,6 +543,18 @@ bool sim_loads_are_idle(const struct sim_world *world)
     return true;
 }
 
+bool sim_loads_await_replies(const struct sim_world *world)
+{
+    for (const struct sim_load *load = world->loads; load; load = load->next) {
+        for (const struct load_call *call = load->all_calls; call; call = call->all) {
+            if (call->awaits_reply) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 bool sim_loads_counts(const struct sim_world *world, uint32_t slot, struct sim_load_counts *out)
 {
     for (const struct sim_load *load = world->loads; load; load = load->next) {

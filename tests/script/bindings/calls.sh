@@ -36,6 +36,12 @@ test_case "a late reply is a missed deadline"
 gives 1 'c:await_healthy' run flapping.lua --seed 6
 lacks 'Assertion'
 
+test_case "c:await_converged waits for a stopped load's replies, but not for its locks"
+runs 0 '1 held' 'c:await_leader() local load = c:load { clients = 4, rate = 50, mix = { put = 1, lock = 1 } }
+    sleep(3*s) c:await_converged() expect(load.offered > load.ok + load.failed + load.unknown)'
+runs 1 'a load still waits for a reply' 'c:await_healthy() local m = c:followers()[1] m:power_off()
+    c:load { endpoints = m } c:await_converged { within = 1*s }'
+
 test_case "a server names the nearest fault"
 write_case "c:inject('drop', { type = 'MsgApp' })"
 on_etcd 3 'the nearest fault is c:cut' run case.lua
