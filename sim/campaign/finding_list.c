@@ -150,6 +150,21 @@ static bool share_bug(const struct campaign_finding *a, const struct campaign_fi
     return strcmp(a->bug, b->bug) == 0 && campaign_finding_group(a) == campaign_finding_group(b);
 }
 
+/* A run can show the causes of several bugs for one failure, which is then listed under each. */
+static void print_earlier_bug(const struct list *list, const struct campaign_finding *finding)
+{
+    for (const struct campaign_finding *other = list->all; other < finding; other++) {
+        bool is_same_run = other->scenario == finding->scenario && other->seed == finding->seed;
+        bool is_same_failure = is_same_run && other->violation.time_ns == finding->violation.time_ns &&
+                               strcmp(other->signature, finding->signature) == 0;
+        if (is_same_failure && other->record->bug.id && !share_bug(other, finding)) {
+            fprintf(list->out, "    that failure is also listed under %s, since the run shows both causes\n",
+                    other->record->bug.id);
+            return;
+        }
+    }
+}
+
 /* Prints all symptoms of a catalogued bug, unless an earlier finding has done so. */
 static void print_bug(const struct list *list, const struct campaign_finding *finding)
 {
@@ -164,6 +179,7 @@ static void print_bug(const struct list *list, const struct campaign_finding *fi
         if (share_bug(same, finding)) {
             fprintf(list->out, "    %s\n", same->signature);
             print_runs(list->out, same);
+            print_earlier_bug(list, same);
         }
     }
 }

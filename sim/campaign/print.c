@@ -608,8 +608,9 @@ static void print_reservations(FILE *out, const struct campaign *campaign)
 
     if (open > 0) {
         fprintf(out,
-                "undecided: %zu point%s; run more seeds or use --until-sure, or demand a decision with "
-                "--strict\n",
+                "undecided: %zu point%s; run more seeds or use --until-sure; with --strict, any value "
+                "outside its "
+                "bounds fails\n",
                 open, open == 1 ? "" : "s");
     }
     if (known > 0) {

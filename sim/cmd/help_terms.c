@@ -108,5 +108,13 @@ int cmd_help_print_definitions(const struct cmd_line *line)
     }
 
     int count = print_checker(term);
-    return count + print_glossary_entry(term);
+    count += print_glossary_entry(term);
+
+    size_t size = strlen(term);
+    bool may_be_plural = size > 1 && term[size - 1] == 's';
+    if (count == 0 && may_be_plural) {
+        term[size - 1] = '\0';
+        count = print_glossary_entry(term);
+    }
+    return count;
 }

@@ -44,6 +44,7 @@ three_bugs() {
 three_bugs 'lease: *'
 on_etcd 0 'dependent expectations disabled' run case.lua --known shipped
 has '^  A: t'
+is 'the cross references' 2 "$(grep -c 'that failure is also listed under A,' out)"
 three_bugs 'commit: *'
 on_etcd 0 'checking stopped at a finding' run case.lua --known shipped
 

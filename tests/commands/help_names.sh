@@ -48,6 +48,7 @@ while read -r name; do
     grep -q '^term:$\|^usage:' out || fail "help does not define $name"
 done <names
 gives 0 '^      A run with a crash, or another fault of `--exhaust`, at one step' help crash run
+gives 0 '^  exemption$' help exemptions
 gives 0 '^sections of the manual' help term
 lacks '^term:'
 
