@@ -57,6 +57,12 @@ scenario latency "$closed for _, m in ipairs(c:members()) do m:pause() end sleep
 gives 3 'the load would have sent about [0-9]* more meanwhile; that is an outage' run case.lua
 gives 0 '^warning: .* outage' run case.lua --param strict=false
 
+test_case "a quantile that its failed requests cannot break holds through that outage, with a warning"
+sed -i 's/stat = "max"/stat = "p90"/' case.lua
+gives 0 '^warning: .* outage' run case.lua
+sed -i 's/stat = "p90"/stat = "mean"/' case.lua
+gives 3 'that is an outage' run case.lua
+
 test_case "one failed request for each client of a closed loop is no outage"
 scenario latency "$closed for _, m in ipairs(c:members()) do m:pause() end sleep(1.1)
     for _, m in ipairs(c:members()) do m:resume() end sleep(3) load:stop()"

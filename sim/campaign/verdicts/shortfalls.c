@@ -125,7 +125,7 @@ static struct absent count_absent(const struct campaign_tally *tally, const stru
     }
 
     double values_per_run = (double)metric->count / fmax((double)metric->held_run_count, 1);
-    double slow_count = (double)(absent.failed_count + absent.held_back_count);
+    double slow_count = (double)absent.failed_count; /* A statistic is of the requests that were sent. */
     double value_count = slow_count + ceil((double)absent.missing_count * values_per_run);
     absent.may_break_bound =
         !has_count_bound(tally->scenario, row->of) && !holds_at_worst(row, metric, value_count, slow_count);
