@@ -15,13 +15,14 @@
 
 /* A task's lone `false`, which the script may still read. The run's arena owns it.
  *
- * A script may also await a worker only to assert its effects afterwards. The worker's `false` is then no failed
- * check, unless its function returns a comparison. */
+ * A script may also await a worker that has its own assertions, or whose effects it asserts afterwards. The worker's
+ * `false` is then no failed check, unless its function returns a comparison. */
 struct script_false_result {
     struct script_false_result *next;
     struct script_place place;
     bool is_read;
     bool is_comparison;
+    bool has_asserted; /* The task itself has. */
     bool is_awaited;
     uint64_t assertion_count; /* The run's count when the script first awaited the task. */
 };
@@ -80,10 +81,11 @@ void script_handle_finish(struct script_run *run, struct script_task *task, bool
 void script_handle_note_false(struct script_run *run, const struct script_task *task)
 {
     struct script_false_result *result = base_arena_alloc(run->arena, sizeof *result);
-    *result = (struct script_false_result){
-        .next = run->false_results,
-        .place = task->place,
-        .is_comparison = script_returns_comparison(task->place.source, task->function_line)};
+    *result = (struct script_false_result){.next = run->false_results,
+                                           .place = task->place,
+                                           .has_asserted = task->has_asserted,
+                                           .is_comparison = script_returns_comparison(task->place.source,
+                                                                                      task->function_line)};
     run->false_results = result;
     handle_of(run, task)->false_result = result;
 }
@@ -92,7 +94,8 @@ const struct script_place *script_handle_unread_false(const struct script_run *r
 {
     const struct script_place *first = NULL;
     for (const struct script_false_result *result = run->false_results; result; result = result->next) {
-        bool are_effects_asserted = result->is_awaited && run->expects > result->assertion_count;
+        bool are_effects_asserted =
+            result->is_awaited && (result->has_asserted || run->expects > result->assertion_count);
         bool is_worker = are_effects_asserted && !result->is_comparison;
         if (!result->is_read && !is_worker) {
             first = &result->place;

@@ -55,6 +55,16 @@ worker 2 'expect(count == 0)
 worker 2 'sleep(2)
     expect(count == 1)'
 
+test_case "an awaited worker with its own assertion may return false, but not a false comparison"
+for row in '0 result.succeeded' '2 result.revision == 0'; do
+    runs "${row%% *}" '' "spawn(function()
+        local result = c:client():txn { compare = { { 'k', 'create', '>', 0 } }, success = { { 'put', 'k', 'v' } } }
+        expect(result)
+        return ${row#* }
+    end):await()" 'strict = true,'
+done
+has "$discarded"
+
 test_case "a true result, no result and a failed request may be discarded"
 runs 0 held "c:await_healthy() expect(c:client():put('k', 'v'))
     spawn(function() return true end):await()

@@ -55,6 +55,7 @@ struct script_task {
     uint64_t known_losses; /* See assertions.c. */
     uint32_t known_workloads; /* Likewise. */
     uint32_t function_line;   /* On which its function begins; 0 for a C function. */
+    bool has_asserted;
     bool is_in_scenario;      /* Its function is the scenario's, and not Faultline's own. */
     struct {
         size_t first, first_of_line;

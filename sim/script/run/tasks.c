@@ -529,7 +529,9 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
     run->current = task;
     run->resumed_ns = sim_world_now(run->world);
     run->faults_before_task = sim_fault_total(run->world);
+    uint64_t assertion_count = run->expects;
     int status = script_state_resume(run->state, task->thread, task->arguments);
+    task->has_asserted |= run->expects > assertion_count;
     if (sim_fault_total(run->world) != run->faults_before_task) {
         task->known_losses = UINT64_MAX;
     }
