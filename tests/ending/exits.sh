@@ -48,6 +48,10 @@ verdict 0 "without a wait, the report has the last words" 'rewind() sleep(10)'
 has "exited, which is allowed: .*$words"
 verdict 0 "the script has awaited the exit" 'rewind() eventually(function() return not f.alive end) c:await_healthy()'
 verdict 0 "the script has declared the exit" 'rewind() c:await_healthy()' "intends = { 'refused_start' },"
+rot='f:crash() f:disk { file = "/wal/", rot = 20 } f:restart() sleep(6) c:await_healthy()'
+verdict 0 "the script has corrupted the member, and replaced it" "$rot expect(c:replace_member(f))" 'tolerance = "lossy",'
+has 'exited, which is allowed'
+(words='' && verdict 3 "the corrupted member stays" "$rot" 'tolerance = "lossy",')
 verdict 0 "an error of its disk explains the exit" 'f:disk { error = { sync = 1 } } cli:put("k", "v") sleep(10) c:await_healthy()'
 has 'its disk returned an error'
 verdict 3 "an error of an earlier process does not" \

@@ -122,13 +122,15 @@ Test(ending_fate, only_a_member_that_no_one_has_ended_has_ended_itself)
 Test(ending_fate, an_exit_that_a_wait_has_met_is_ruled_as_a_refused_start)
 {
     while (law_next()) {
-        enum { UNEXPLAINED, AWAITED, DISK_ERROR, SUPERVISED, STORIES } story = law_below(STORIES);
+        enum { UNEXPLAINED, AWAITED, DISK_ERROR, SUPERVISED, REPLACED, STORIES } story = law_below(STORIES);
         struct ending_scenario scenario = {.is_strict = law_coin(), .exceeds_tolerance = law_below(8) == 0};
         scenario.intents = (law_below(4) == 0) << SIM_INTENT_REFUSED_START;
         struct ending_exit exit = {.start = start_of(law_below(TOUCHES)),
                                    .is_awaited = story == AWAITED,
                                    .follows_disk_error = story == DISK_ERROR,
                                    .has_supervisor_restarted = story == SUPERVISED};
+        exit.follows_damage = story == REPLACED || law_coin();
+        exit.has_left = story == REPLACED || (!exit.follows_damage && law_coin());
 
         struct ending_fate refused = fate_of(REFUSED);
         LAW_IS(story == UNEXPLAINED ? ending_rule_on_refusal(&refused, exit.start, scenario)

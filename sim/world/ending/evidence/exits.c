@@ -131,6 +131,7 @@ static enum ending_refusal rule_on(const struct sim_world *world, uint32_t numbe
 
     struct ending_exit facts = met->facts;
     facts.has_supervisor_restarted = world->target->deployment && world->machines[number]->life != met->life;
+    facts.has_left = has_left_cluster(world->machines[number]);
     return ending_rule_on_exit(facts, served_observe_scenario(world));
 }
 
@@ -144,11 +145,13 @@ void sim_exits_meet_wait(struct sim_world *world)
             continue;
         }
 
-        *met = (struct served_exit){.is_met = true,
-                                    .life = member->life,
-                                    .facts = {.start = served_observe_start(member),
-                                              .is_awaited = record_of(member)->is_exit_awaited,
-                                              .follows_disk_error = follows_disk_error(member)}};
+        *met =
+            (struct served_exit){.is_met = true,
+                                 .life = member->life,
+                                 .facts = {.start = served_observe_start(member),
+                                           .is_awaited = record_of(member)->is_exit_awaited,
+                                           .follows_disk_error = follows_disk_error(member),
+                                           .follows_damage = sim_disk_damage(member->disk)->has_corruption}};
         (void)snprintf(met->words, sizeof met->words, "%s", member->exit);
     }
 }

@@ -73,7 +73,8 @@ bool ending_has_ended_itself(const struct ending_fate *fate)
 
 enum ending_refusal ending_rule_on_exit(struct ending_exit exit, struct ending_scenario scenario)
 {
-    if (exit.is_awaited || exit.follows_disk_error || exit.has_supervisor_restarted) {
+    bool is_repaired = exit.follows_damage && exit.has_left;
+    if (exit.is_awaited || exit.follows_disk_error || exit.has_supervisor_restarted || is_repaired) {
         return ENDING_NO_OBJECTION;
     }
     return rule_on_loss(exit.start, scenario);

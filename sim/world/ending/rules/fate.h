@@ -36,6 +36,8 @@ struct ending_exit {
     bool is_awaited;
     bool follows_disk_error;
     bool has_supervisor_restarted;
+    bool follows_damage; /* A fault has corrupted its files. */
+    bool has_left;       /* The member has since left the cluster. */
 };
 
 enum ending_refusal { ENDING_NO_OBJECTION, ENDING_REFUSAL_INTENDED, ENDING_REFUSAL_UNEXPLAINED };
