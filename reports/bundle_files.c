@@ -23,8 +23,7 @@ static const struct list {
     {"Packed in scripts/, since the runs read them:", FILES("kind = 'own' AND content IS NOT NULL"),
      CONSOLE_ROWS_MAX},
     {"Packed: the changes to Faultline's source in this build. A reviewer applies this patch to the commit "
-     "in its "
-     "name:",
+     "in its name:",
      FILES("kind = 'patch'"), CONSOLE_ROWS_MAX},
     {"Missing, although the runs read them; publish these yourself:",
      "SELECT sha256, path FROM used_file WHERE kind = 'own' AND content IS NULL"

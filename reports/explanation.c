@@ -150,7 +150,7 @@ static void put_sufficient(const struct writer *writer)
         return;
     }
     if (!has_reduction(explanation) && count == 1) {
-        fputs("The failure occurred only with this fault:\n", writer->out);
+        fputs("The run's only fault is enough to cause the failure:\n", writer->out);
     } else if (!has_reduction(explanation)) {
         fprintf(writer->out, "The failure occurred only with all %" PRIu32 " faults%s\n", count,
                 count > LISTED_MAX ? "." : ":");

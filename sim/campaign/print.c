@@ -609,8 +609,7 @@ static void print_reservations(FILE *out, const struct campaign *campaign)
     if (open > 0) {
         fprintf(out,
                 "undecided: %zu point%s; run more seeds or use --until-sure; with --strict, any value "
-                "outside its "
-                "bounds fails\n",
+                "outside its bounds fails\n",
                 open, open == 1 ? "" : "s");
     }
     if (known > 0) {

@@ -68,7 +68,7 @@ static void print_state(const struct campaign_progress *progress, const struct c
     fprintf(progress->out, "  %" PRIu64 " violations", campaign->failures);
 
     struct campaign_time_left left = estimate_time_left(campaign, took_ns);
-    bool says_nothing = left.is_lower_bound && left.seconds < 1;
+    bool says_nothing = left.is_lower_bound && left.seconds < 60; /* One slow scenario can take that. */
     if (left.is_known && !says_nothing) {
         uint64_t left_s = (uint64_t)fmin(left.seconds, UINT32_MAX);
         fprintf(progress->out, "  %s%" PRIu64 ":%02" PRIu64 " left", left.is_lower_bound ? "at least " : "",

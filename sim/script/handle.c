@@ -22,7 +22,7 @@ struct script_false_result {
     struct script_place place;
     bool is_read;
     bool is_comparison;
-    bool has_asserted; /* The task itself has. */
+    bool has_asserted; /* The task has evaluated an assertion. */
     bool is_awaited;
     uint64_t assertion_count; /* The run's count when the script first awaited the task. */
 };

@@ -47,7 +47,7 @@ while read -r name; do
     "$faultline" help "$name" >out 2>&1 </dev/null || fail "help does not know $name"
     grep -q '^term:$\|^usage:' out || fail "help does not define $name"
 done <names
-gives 0 '^      A run with a crash, or another fault of `--exhaust`, at one step' help crash run
+gives 0 '^      A run with a crash, or another fault of .--exhaust., at one step' help crash run
 gives 0 '^  exemption$' help exemptions
 gives 0 '^sections of the manual' help term
 lacks '^term:'

@@ -69,7 +69,7 @@ test_case "a fault that only contributes is not called the only way to fail"
 write_case 'local leader = c:await_leader()
     leader:crash(); c:client():put("k", 1); expect(leader.alive and now() // us % 2 == 0)'
 gives 1 '^No smaller set is confirmed' explain case.lua --seed 1 --runs 32 --jobs 1
-lacks 'occurred only with'
+lacks 'occurred only with\|only fault is enough'
 
 test_case "--fail-fast adds no objection to the failure"
 gives 1 violated run case.lua --seeds 50 --jobs 1 --fail-fast --junit report.xml --html report.html --json report.json
