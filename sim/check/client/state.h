@@ -422,8 +422,8 @@ struct check_clients {
     uint64_t final_stamp; /* When the final reads began; UINT64_MAX before. */
     uint64_t final_ns;
     uint64_t proxy_ready_ns; /* As in struct check_final_reader. */
-    uint64_t final_members; /* The members that have answered them. */
-    uint64_t final_sampled; /* The members that were last asked for only one of several keys. */
+    uint64_t final_members;  /* The members that have answered them. */
+    uint64_t final_sampled;  /* The members that were last asked for only one of several keys. */
     uint64_t
         final_performers; /* The members that have answered such a read themselves, and did not pass it on. */
     uint64_t final_learners;
