@@ -262,7 +262,7 @@ static void print_corrections(FILE *out, const struct campaign_claims *claims)
 static void print_invariants(const struct campaign_printer *printer, const struct campaign *campaign)
 {
     FILE *out = printer->out;
-    if (printer->is_short) {
+    if (printer->is_short || printer->is_ci_log) {
         campaign_checked_print(out, campaign->tallies, campaign->tally_count);
         return;
     }

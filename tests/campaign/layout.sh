@@ -100,6 +100,7 @@ test_case "a CI log says what a pass has checked"
 (
     export CI=true
     gives 0 "^checked: Raft's safety" run holds.lua --seeds 1
+    gives 0 "^checked: Raft's safety" run --brief --seeds 1
     gives 1 '^checkers: ' run fails.lua --seeds 1
     lacks '^checked: '
 )

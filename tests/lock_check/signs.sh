@@ -71,7 +71,7 @@ write_client '' 'registers = "key"'
 checks 3 'the last exit: exit status 2 after: usage' --fail-fast
 has 'registers = "key" never appeared'
 echo 'client_check { "sh", "-c", "kill -ABRT $$", working = "^done" }' >case.lua
-checks 3 'excused exits: the check restarts its program' --filter 'cut off' --program sh
+checks 3 'which is allowed: the check restarts its program' --filter 'cut off' --program sh
 
 test_case "so is one whose store does not answer"
 write_client 2 'watches = function() return false end, shows = "(.*)", within = 9'

@@ -151,7 +151,7 @@ runs 2 'began before the call' 'local m = c:await_leader(); m:crash(); c:measure
 
 test_case "the sentence says if the fault is of another kind, lasts or recurs"
 measures 0 '' 'c:followers()[1]:slow(2); sleep(3)'
-reports "all(words in m['leader']['sentence'] for words in ('another kind', 'still in effect'))"
+reports "all(words in m['leader']['sentence'] for words in ('other than the one', 'still in effect'))"
 measures 0 '' 'for _ = 1, 3 do local m = c:await_leader(); m:crash(); sleep(5); m:restart(); sleep(3) end'
 reports "'writes stopped 3 times' in m['leader']['sentence']"
 
