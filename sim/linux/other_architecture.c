@@ -170,4 +170,6 @@ UNREACHABLE(void linux_lock_site_set_point(const struct linux_code *code, const 
                                            bool is_point))
 UNREACHABLE(void linux_lock_sites_end_holds(struct linux_kernel *kernel, const void *description))
 UNREACHABLE(void linux_lock_sites_use_calls(const struct linux_code *code))
+UNREACHABLE(void linux_passer_visit(struct linux_kernel *kernel, linux_passer_visitor visit, void *context))
+UNREACHABLE(bool linux_passer_read(const struct linux_kernel *kernel, uint64_t address, uint64_t *word))
 /* NOLINTEND(misc-unused-parameters) */
