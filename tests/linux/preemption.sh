@@ -20,7 +20,8 @@ scenario "case" { seeds = 1, run = function(c)
 end }
 END
 
-gives 1 'replay .* --preempt guest:0x[0-9a-f]*@[0-9]* --digest' run case.lua --server driver.lua --jobs 1 --db runs.db
+# On a busy host, the machines get marks too.
+gives 1 'replay .* --preempt guest:0x[0-9a-f]*@[0-9]*[^ ]* --digest' run case.lua --server driver.lua --jobs 1 --db runs.db
 sed -n 's/^ *[^ ]* \(replay case.lua .*\)/\1/p' out | head -n 1 >line
 eval "gives 1 'the end' $(cat line) -v"
 ! grep -q differ out || fail "the replay differs"

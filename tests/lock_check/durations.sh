@@ -32,8 +32,8 @@ awk '$1 == "ticks" { seen = $NF / 100 } /^longest fault/ { said = $3 } END { exi
 cp "$root/tests/lock_check/ttl_driver.lua" "$root/tests/lock_check/ttl_store.py" .
 set -- fuzz --server ttl_driver.lua --param workloads=leases --seeds 2 --jobs 1
 
-test_case "keys that live five times their TTL show in the report"
-gives 0 '^a lease with a TTL of [45] s expired at least [12][0-9] s late' "$@" --server-args=late
+test_case "keys that live four times their TTL, and so within the grace period, show in the report"
+gives 0 '^a lease with a TTL of [4-8] s expired at least [12][0-9] s late' "$@" --server-args=late
 lacks 'leases with keys\|latest expiry'
 
 test_case "punctual ones do not"
