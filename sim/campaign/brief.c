@@ -310,8 +310,8 @@ static void print_bug_count(FILE *out, const struct campaign *campaign)
     const struct script_bugs *bugs = campaign->options->bugs;
     if (bugs && bugs->count > 0) {
         fprintf(out,
-                "known bugs of this version: %zu; in other runs, they can break %zu of these claims; to see "
-                "them, give this --server to `faultline list --bugs`\n",
+                "known bugs of this version: %zu; in other runs, they can break %zu of these claims\n"
+                "  to list them, run faultline list --bugs with this --server\n",
                 bugs->count, campaign_claims_with_bugs(campaign));
     }
 }
