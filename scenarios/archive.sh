@@ -64,9 +64,6 @@ done <"$work/needed"
 add_licence "$(pkg-config --variable=includedir sqlite3)/sqlite3.h"
 runtime=$("${CXX:-c++}" -print-file-name=libstdc++.a)
 [ ! -f "$runtime" ] || add_licence "$runtime"
-if pcg=$(echo '#include <pcg_random.hpp>' | "${CXX:-c++}" -x c++ -M - 2>/dev/null | grep -o '[^ ]*/pcg_random.hpp'); then
-    add_licence "$pcg"
-fi
 [ ! -d /usr/share/common-licenses ] || cp -R /usr/share/common-licenses "$licences"
 
 # Unlike a RUNPATH, an RPATH also applies to the libraries' own dependencies.

@@ -41,6 +41,7 @@ case $destination in
 *) sh "$root/scenarios/install.sh" ;;
 esac
 mkdir -p "$folder"
+clash=$(realpath "$folder")/clash
 # make starts three more processes for each file. A folder keeps the generator that it has.
 if command -v ninja >/dev/null 2>&1; then
     export CMAKE_GENERATOR="${CMAKE_GENERATOR:-Ninja}" NINJA_STATUS='[%p] '
@@ -53,7 +54,8 @@ configure() {
     slim=OFF
     if [ -z "$1$destination" ] && [ "$testing" = OFF ] && [ ! -d "$folder/tests" ]; then slim=ON; fi
     cmake -S "$root" -B "$folder" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING="$testing" -DFAULTLINE_PROFILE="$1" \
-        -DFAULTLINE_SLIM_LTO="$slim" -DFAULTLINE_QUICK_BUILD="$quick" -DFAULTLINE_UNITY_BUILD="$2"
+        -DFAULTLINE_SLIM_LTO="$slim" -DFAULTLINE_QUICK_BUILD="$quick" -DFAULTLINE_UNITY_BUILD="$2" \
+        -DCMAKE_C_COMPILER_LAUNCHER="sh;$root/sim/cmd/compile_group.sh;$clash${CMAKE_C_COMPILER_LAUNCHER:+;$CMAKE_C_COMPILER_LAUNCHER}"
 }
 
 compile() { cmake --build "$folder" --target "$target" -j "$(nproc)"; }
@@ -64,12 +66,14 @@ build() {
         configure "$1" OFF && compile
         return
     fi
+    rm -f "$clash"
     configure '' ON || return
     compile && return
+    [ -e "$clash" ] || return
 
     # CI has compiled the same groups, but this system's headers may declare a name that is static in another file.
     [ -z "$(git -C "$root" status --porcelain core reports sim 2>/dev/null)" ] || return
-    echo "rebuilding each file by itself, after an error"
+    echo "rebuilding each file by itself, because two files of a group share a name"
     configure '' OFF && compile && : >"$folder/ungrouped"
 }
 

@@ -5,17 +5,17 @@
 # asks nobody when all is there. Without root it prints the line that an administrator can paste.
 set -eu
 
-wanted="gcc g++ cmake make ninja-build pkg-config liblua5.4-dev libpcg-cpp-dev libmimalloc-dev libsqlite3-dev
-libjansson-dev libzstd-dev zlib1g-dev libedit-dev libmpack-dev
+wanted="gcc g++ cmake make ninja-build pkg-config liblua5.4-dev libmimalloc-dev libsqlite3-dev
+libjansson-dev libzstd-dev zlib1g-dev libedit-dev
 libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler libseccomp-dev libarchive-dev libyaml-dev libdw-dev libssl-dev"
 # Debian's gnuplot packages exclude each other, and any of them will do.
 command -v gnuplot >/dev/null 2>&1 || wanted="$wanted gnuplot-nox"
-for_tests="gdb tshark libcriterion-dev libxml2-dev clang libclang-rt-dev lld llvm patchelf git patch zstd perl python3
+for_tests="gdb tshark libcriterion-dev libpcg-cpp-dev libxml2-dev clang libclang-rt-dev lld llvm patchelf git patch zstd perl python3
 libyaml-libyaml-perl libxml2-utils sqlite3 chromium libraft-dev golang-go golang-etcd-server-dev
 clang-format clang-tidy lua-check shellcheck mypy umoci skopeo musl-tools mmdebstrap lcov python3-psycopg2 golang-github-lib-pq-dev curl iproute2
 openssl python3-pytest libgtest-dev cargo mkdocs python3-pygments librsvg2-bin python3-pandas python3-pil"
 # Faultline builds and runs without these, and a test whose tool is missing is skipped.
-optional="libmpack-dev ninja-build libpcg-cpp-dev gnuplot-nox $for_tests"
+optional="ninja-build gnuplot-nox $for_tests"
 is_for_tests='' named=''
 while [ $# -gt 0 ]; do
     case $1 in
@@ -47,11 +47,9 @@ is_present() {
     cmake | pkg-config | patchelf) command -v "$1" ;;
     protobuf-c-compiler) command -v protoc-gen-c || command -v protoc-c ;;
     liblua5.4-dev) pkg-config lua5.4 || pkg-config lua-5.4 || pkg-config lua54 || pkg-config 'lua >= 5.4' 'lua < 5.5' ;;
-    libpcg-cpp-dev) echo '#include <pcg_random.hpp>' | "${CXX:-c++}" -x c++ -E - ;;
     libmimalloc-dev) pkg-config mimalloc || echo '#include <mimalloc.h>' | "${CC:-cc}" -E - ;;
     libsqlite3-dev) pkg-config sqlite3 ;;
     libjansson-dev) pkg-config jansson ;;
-    libmpack-dev) pkg-config mpack ;;
     zlib1g-dev) pkg-config zlib ;;
     libyaml-dev) pkg-config yaml-0.1 ;;
     libedit-dev | libzstd-dev | libnghttp2-dev | libprotobuf-c-dev | libseccomp-dev | libarchive-dev | libdw-dev | libssl-dev)

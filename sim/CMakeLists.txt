@@ -2,8 +2,6 @@
 # The world, its judges, the scenario language and campaigns. A member's heap is
 # mimalloc's; under sanitizers malloc's, so that they see every block.
 
-pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET GLOBAL libseccomp)
-
 faultline_library(sim
     TABLES
         check/judges.def
@@ -14,7 +12,7 @@ faultline_library(sim
         world/options.def
     NEEDS faultline::core PkgConfig::FAULTLINE_LUA
     USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SECCOMP PkgConfig::FAULTLINE_ZLIB
-        PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS})
+        PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS} m)
 
 add_subdirectory(base)
 add_subdirectory(bench)

@@ -21,7 +21,7 @@ faultline_label(core/member "member_.*" script_golden claims)
 faultline_label(core/raft "raft_.*" flight)
 faultline_label(core/wal wal "wal_.*" sim_disk_wal)
 faultline_label(core/wire "wire_.*")
-faultline_label(sim/base "sim_(affinity|dist|heap|pcg_fallback|pool|random|spelling)" csv_fuzz input_curves campaign_cpu_count linux_marks)
+faultline_label(sim/base "sim_(affinity|dist|heap|pcg|pool|random|spelling)" csv_fuzz input_curves campaign_cpu_count linux_marks)
 faultline_label(sim/bench cli)
 faultline_label(sim/campaign "ending_(conclusion|expect|inputs)" exhaust_parsers reports_console campaign "campaign_.*" asked findings results resume shards sure sweep verdicts_known)
 faultline_label(sim/check "check_.*" "quorums_.*" "clients_(inheritance|leases|others_checks|retention|rewrites|services|stalls)" "models_(cli|stores)" "txn_.*"

@@ -1,12 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-include(CheckIncludeFileCXX)
-check_include_file_cxx(pcg_random.hpp FAULTLINE_HAS_PCG)
-if(FAULTLINE_HAS_PCG)
-    set(pcg pcg.cpp)
-else()
-    set(pcg pcg_fallback.c)
-endif()
-
 faultline_sources(sim
     SOURCES
         affinity.c
@@ -27,7 +19,7 @@ faultline_sources(sim
         host_uses.c
         memory.c
         nearest.c
-        ${pcg}
+        pcg.c
         preemption.c
         private_values.c
         random.c

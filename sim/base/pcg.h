@@ -1,4 +1,4 @@
-/* The C face of the PCG library's generator pcg64: 128 bits of state, 2^127
+/* The generator pcg64: 128 bits of state, 2^127
  * streams, 64 bits a draw. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_BASE_PCG_H

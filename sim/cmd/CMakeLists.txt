@@ -56,6 +56,10 @@ target_sources(faultline PRIVATE
     pack.c
     packaged_files.c
     plan.c
+    prompt/editor.c
+    prompt/input.c
+    prompt/prompt.c
+    prompt/transcript.c
     recorded.c
     replay.c
     report.c
@@ -85,16 +89,7 @@ target_sources(faultline PRIVATE
     wal.c
     workflow.c
 )
-
-# Without libedit, the prompt of replay -i has no history and no completion.
-pkg_check_modules(FAULTLINE_LIBEDIT IMPORTED_TARGET GLOBAL libedit)
-target_sources(faultline PRIVATE prompt/input.c prompt/prompt.c prompt/transcript.c)
-if(FAULTLINE_LIBEDIT_FOUND)
-    target_sources(faultline PRIVATE prompt/editor.c)
-    target_link_libraries(faultline PRIVATE PkgConfig::FAULTLINE_LIBEDIT)
-else()
-    target_sources(faultline PRIVATE prompt/no_editor.c)
-endif()
+target_link_libraries(faultline PRIVATE PkgConfig::FAULTLINE_LIBEDIT)
 
 # The build writes the completions, and a program outside the source tree would not find these names then.
 set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)

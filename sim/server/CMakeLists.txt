@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 # Only the program and its tests link this library, so the installed ones gain no dependency.
-pkg_check_modules(FAULTLINE_GRPC REQUIRED IMPORTED_TARGET GLOBAL libnghttp2 libprotobuf-c openssl>=3.0)
-
 # libvoidstar.so runs inside supervised programs, which exist only on x86-64.
 set(voidstar ${CMAKE_CURRENT_BINARY_DIR}/voidstar)
 if(FAULTLINE_HAS_SUPERVISOR)
@@ -81,6 +79,7 @@ add_library(faultline_server STATIC
     peers/connection.c
     peers/gob.c
     peers/json.c
+    peers/msgpack.c
     peers/protobuf.c
     peers/traffic.c
     peers/value.c
@@ -113,14 +112,6 @@ add_library(faultline_server STATIC
     tls/stream.c
     tls/tap.c)
 
-# Without libmpack, Raft's rules stay off for a server whose members speak MessagePack.
-pkg_check_modules(FAULTLINE_MPACK IMPORTED_TARGET GLOBAL mpack)
-if(FAULTLINE_MPACK_FOUND)
-    target_sources(faultline_server PRIVATE peers/msgpack.c)
-    target_link_libraries(faultline_server PRIVATE PkgConfig::FAULTLINE_MPACK)
-else()
-    target_sources(faultline_server PRIVATE peers/no_msgpack.c)
-endif()
 target_link_libraries(faultline_server PUBLIC faultline_image faultline_symbols faultline::sim
     PRIVATE faultline_strict PkgConfig::FAULTLINE_GRPC PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_LUA
     faultline_yaml)

@@ -127,10 +127,15 @@ static int compare_aliases(const void *a, const void *b)
 
 static void apply_alias(const struct aliases *aliases, const char **name)
 {
-    const struct alias *alias = *name ? bsearch(&(struct alias){*name, NULL}, aliases->items, aliases->count,
-                                                sizeof *alias, compare_aliases)
-                                      : NULL;
-    *name = alias ? alias->name : *name;
+    if (!*name) {
+        return;
+    }
+
+    const struct alias key = {.symbol = *name};
+    const struct alias *alias = bsearch(&key, aliases->items, aliases->count, sizeof key, compare_aliases);
+    if (alias) {
+        *name = alias->name;
+    }
 }
 
 /* The first range is the hot part of a function that the compiler has split. */

@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 # Only the program and its tests link this library, so the installed ones gain no dependency.
-pkg_check_modules(FAULTLINE_YAML REQUIRED IMPORTED_TARGET GLOBAL yaml-0.1)
-
 add_library(faultline_yaml STATIC tree.c)
 target_link_libraries(faultline_yaml PUBLIC faultline::sim PkgConfig::FAULTLINE_JANSSON
     PRIVATE faultline_strict PkgConfig::FAULTLINE_YAML)

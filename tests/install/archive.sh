@@ -6,7 +6,6 @@ source=$(realpath -e "$(dirname "$0")/../..")
 # shellcheck source=tests/helpers.sh
 . "$source/tests/helpers.sh"
 requires patchelf
-pcg=$(sed -n 's/^FAULTLINE_HAS_PCG:.*=1$/pcg_random.hpp/p' "$faultline/CMakeCache.txt")
 sh "$source/scenarios/archive.sh" "$faultline" faultline.tar.gz 2>out || abort "no archive was written"
 has 'needs glibc 2\.[0-9]* or later'
 tar -xzf faultline.tar.gz
@@ -19,7 +18,7 @@ ldd "$faultline" | grep '=>' | grep -v "$work/first/\|libc\.so\|libm\.so\|libstd
 
 test_case "each library has its licence"
 licences=first/share/doc/faultline/licences
-for library in first/lib/faultline/* sqlite3.h $pcg; do
+for library in first/lib/faultline/* sqlite3.h; do
     name=$(sed -n "s/^${library##*/}: licence in \([^;]*\);.*/\1/p" $licences/README)
     [ -f "$licences/$name" ] || fail "$library has none"
 done

@@ -17,7 +17,7 @@ unpack_libraries() {
     set -- apt-get -qq -y -o APT::Architecture=arm64 -o APT::Architectures=arm64 -o "Dir::State::Lists=$work/lists" \
         -o "Dir::Cache=$work/cache" -o Dir::State::status=/dev/null -o Debug::NoLocking=1 -o "APT::Sandbox::User=$(id -un)"
     "$@" update
-    "$@" install --download-only --no-install-recommends libc6-dev liblua5.4-dev libpcg-cpp-dev libmimalloc-dev \
+    "$@" install --download-only --no-install-recommends libc6-dev liblua5.4-dev libmimalloc-dev \
         libsqlite3-dev libjansson-dev libedit-dev libzstd-dev zlib1g-dev libnghttp2-dev libprotobuf-c-dev libseccomp-dev \
         libarchive-dev libyaml-dev libdw-dev libssl-dev
     for package in cache/archives/*.deb; do

@@ -21,6 +21,8 @@ fresh() {
     cp /etc/resolv.conf /etc/hosts "$2/etc"
     # A site's package mirror may need the site's certificate authorities.
     [ ! -d /usr/local/share/ca-certificates ] || cp -rL /usr/local/share/ca-certificates "$2/usr/local/share"
+    # The copy reads the host's mirror, so it follows the host's policy on the age of that mirror's lists.
+    apt-config dump Acquire::Check-Valid-Until >"$2/etc/apt/apt.conf.d/99host"
 }
 
 # inside FOLDER COMMAND [SHARED]: run a shell command there with a clean environment and private mounts.

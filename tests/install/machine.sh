@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# machine.sh [RELEASE…]: on a bare Debian 12 (bookworm) and 13 (trixie), clone this repository, run the
+# machine.sh [RELEASE…]: on a bare Debian 12 (bookworm), 13 (trixie) and testing, clone this repository, run the
 # README's first command, then install, use and uninstall Faultline, from source, as a package and as an archive.
 # Needs root, debootstrap, lintian and a Debian mirror. ROOT=FOLDER keeps the bare systems for the next run.
 set -eu
@@ -10,7 +10,7 @@ trap 'rm -rf "$work"' EXIT
 root=${ROOT:-$work}
 clean=$work/clean
 . "$source/tests/install/bare.sh"
-[ $# -gt 0 ] || set -- bookworm trixie
+[ $# -gt 0 ] || set -- bookworm trixie testing
 
 # shellcheck disable=SC2016 # Expanded inside the bare system.
 smoke_test='cd /root

@@ -20,7 +20,7 @@ stand_in() {
 stand_in dpkg-query 'for name; do :; done; [ "$name" = make ] || [ "$name" = cmake ] || printf installed'
 # shellcheck disable=SC2016
 stand_in apt-get 'seq 700; echo "$@" >>"$CALLS"'
-stand_in apt-cache 'printf "%s:\n  Installed: (none)\n  Candidate: %s\n" libpcg-cpp-dev 1 ninja-build "(none)" gnuplot-nox 5'
+stand_in apt-cache 'printf "%s:\n  Installed: (none)\n  Candidate: %s\n" ninja-build "(none)" gnuplot-nox 5'
 stand_in id 'echo 0'
 
 # The program under test is install.sh, with only the stand-ins on its PATH.
@@ -45,8 +45,7 @@ gives 2 criterion --tests
 gives 2 "found --test, expected" --test
 
 test_case "libraries that dpkg does not know need no root"
-for tool in cc cmake make perl pkg-config protoc-c python3; do stand_in $tool true; done
-stand_in c++ false # PCG's header is missing.
+for tool in cc c++ cmake make perl pkg-config protoc-c python3; do stand_in $tool true; done
 "$faultline" >out 2>&1 || fail "root was demanded"
 gives 0 'tests that need these packages are skipped:.* gdb' --tests
 gives 2 'requires root' patchelf
@@ -56,7 +55,7 @@ stand_in id 'echo 0'
 # shellcheck disable=SC2016
 stand_in apt-get 'echo "$@" >"$CALLS"'
 gives 0 'has no ninja-build'
-has 'recommends libpcg-cpp-dev gnuplot-nox$' calls
+has 'recommends gnuplot-nox$' calls
 
 test_case "without apt, only what is missing is listed"
 rm bin/apt-get bin/dpkg-query bin/cmake

@@ -45,7 +45,8 @@ twice type 'typedef char small;' 'sizeof(small)'
 twice enumerator "$(printf 'enum {\n    NONE,\n    ONE\n};')" ONE
 write macro_1 '#define limit 1' limit
 write macro_2 '' '({ int limit = 1; limit; })'
-command_gives 0 'Build files' cmake -S . -B build -DCMAKE_C_COMPILER="$compiler" -DCMAKE_EXPORT_COMPILE_COMMANDS=ON
+command_gives 0 'Build files' cmake -S . -B build -DCMAKE_C_COMPILER="$compiler" -DCMAKE_EXPORT_COMPILE_COMMANDS=ON \
+    -DCMAKE_C_COMPILER_LAUNCHER="sh;$root/sim/cmd/compile_group.sh;$PWD/clash"
 builds 0 groups
 build/groups || fail "two files share a variable"
 is 'the objects: two groups, and main' 3 "$(count_objects)"
@@ -56,9 +57,17 @@ sed -i 's/^struct pair/static int count;\n&/; s/return .*/return ++count;/' core
 builds 0 groups
 build/groups || fail "two files share a variable"
 
-test_case "a clash that a macro hides fails the build"
+test_case "an error that a file also has alone is no clash"
+cp core/tag_1.c sound.c
+echo 'int broken(' >>core/tag_1.c
+command_gives 0 'tag_1.c:.*error' sh -c '! cmake --build build'
+[ ! -e clash ] || fail "the build would start again without groups"
+cp sound.c core/tag_1.c
+
+test_case "a clash that a macro hides fails the build, and is marked"
 echo '#define DECLARE(name) static int name##_count' >core/declare.h
 "$compiler" --version | grep -q clang && initialiser=' = 0' || initialiser= # Only gcc notices it without one.
 twice hidden "$(printf '#include "declare.h"\nDECLARE(hidden)%s;' "$initialiser")" '++hidden_count'
 command_gives 0 'error: .*hidden_count' sh -c '! cmake --build build'
+[ -e clash ] || fail "the build would not start again without groups"
 finish

@@ -144,8 +144,7 @@ static void expect_sample(const struct sample *found, const struct sample *sent,
 Test(raft_rules_decoders, each_message_is_read_once_however_its_bytes_are_split)
 {
     for (uint32_t round = begin_rounds(2000); round > 0; round--) {
-        uint32_t encoding_count = server_msgpack_is_supported() ? ENCODING_COUNT : MSGPACK_VALUES;
-        enum encoding encoding = (enum encoding)(round % encoding_count);
+        enum encoding encoding = (enum encoding)(round % ENCODING_COUNT);
         struct base_buffer bytes = {.allocator = &server_memory};
         struct sample samples[SAMPLES_MAX];
         uint64_t ends[SAMPLES_MAX];

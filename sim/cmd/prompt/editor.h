@@ -1,5 +1,4 @@
-/* Edits a line on a terminal, with history and completion. editor.c uses libedit, and a build without that has
- * no_editor.c. */
+/* Edits a line on a terminal, with history and completion. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_PROMPT_EDITOR_H
 #define SIM_CMD_PROMPT_EDITOR_H

@@ -617,8 +617,6 @@ static void explain_refusal(const struct driver_recording *recording, struct dri
         why->reason = "the members' messages are binary data in no known format";
         if (is_tls(example->bytes)) {
             why->reason = "the members' messages are encrypted with TLS";
-        } else if (!server_msgpack_is_supported()) {
-            why->reason = "the members' messages are binary data, and this build reads no MessagePack";
         }
     }
 

@@ -243,7 +243,7 @@ static char *start(struct server_command *command, json_t *document)
 static const char *find_cause(char *output)
 {
     static const char *const starts[] = {"\"error\":", "\"msg\":", " | "};
-    const char *cause = "it exits without a message";
+    char *cause = NULL;
     char *rest = NULL;
     for (char *line = strtok_r(output, "\n", &rest); line && strncmp(line, "Usage", strlen("Usage")) != 0;
          line = strtok_r(NULL, "\n", &rest)) {
@@ -256,6 +256,10 @@ static const char *find_cause(char *output)
             break;
         }
     }
+    if (!cause) {
+        return "it exits without a message";
+    }
+
     json_t *entry = json_loads(cause, 0, NULL);
     const char *said =
         json_string_value(json_object_get(entry, json_object_get(entry, "error") ? "error" : "msg"));

@@ -46,7 +46,6 @@ static inline bool server_msgpack_begins(struct base_bytes bytes)
     return bytes.size > 0 && ((bytes.data[0] & 0xe0) == 0x80 || (bytes.data[0] & 0xfc) == 0xdc);
 }
 
-bool server_msgpack_is_supported(void);
 /* `bytes` has all of the value so far. */
 enum server_scan server_msgpack_scan(struct server_msgpack_scanner *scanner, struct base_bytes bytes);
 /* Returns false, and leaves `out` alone, unless the bytes are exactly one value. Texts borrow from them. */

@@ -1,11 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# terminal.sh PROGRAM HAS-LIBEDIT: see terminal.py.
+# terminal.sh PROGRAM: see terminal.py.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
 . "$here/../../helpers.sh"
-[ "${2:-}" = 1 ] || skip "the build has no libedit"
 
 # libedit never frees the names that el_set copies. Only the slow unwinder sees that function in their stacks.
 printf 'leak:el_set\n' >suppressions

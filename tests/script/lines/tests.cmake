@@ -6,7 +6,7 @@ faultline_test_script(lines_saved "script" script/lines/saved.sh $<TARGET_FILE:f
 faultline_test_script(lines_tasks "script" script/lines/tasks.sh $<TARGET_FILE:faultline>)
 faultline_test_script(lines_waiting "script" script/lines/waiting.sh $<TARGET_FILE:faultline>)
 faultline_test_script(lines_waiting_etcd "server;unsanitized" script/lines/waiting.sh $<TARGET_FILE:faultline> etcd)
-faultline_test_script(lines_terminal "script" script/lines/terminal.sh $<TARGET_FILE:faultline> ${FAULTLINE_LIBEDIT_FOUND})
+faultline_test_script(lines_terminal "script" script/lines/terminal.sh $<TARGET_FILE:faultline>)
 faultline_test_script(lines_console "script;unsanitized" script/lines/console.sh $<TARGET_FILE:faultline>)
 faultline_test_script(lines_page "script;unsanitized" script/lines/page.sh $<TARGET_FILE:faultline>)
 faultline_test_script(lines_etcd "server;unsanitized" script/lines/etcd.sh $<TARGET_FILE:faultline>)

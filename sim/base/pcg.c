@@ -1,5 +1,5 @@
-/* pcg64 for systems without the PCG library: a linear congruential generator of 128 bits, whose output is the state's two
- * halves, combined and rotated (XSL RR). tests/sim/pcg_fallback.c compares its numbers with the library's. */
+/* pcg64 is a linear congruential generator of 128 bits, whose output is the state's two halves, combined and rotated
+ * (XSL RR). conda-forge has no PCG library, so only tests/sim/pcg.cpp uses that, to compare the numbers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/pcg.h"
 
@@ -8,7 +8,6 @@
 
 __extension__ typedef unsigned __int128 uint128;
 
-/* The fields have the library's order. */
 struct generator {
     uint128 increment; /* Always odd. */
     uint128 state;
