@@ -109,43 +109,39 @@ faultline_library(core
         wire/decode.c
         wire/encode.c
         wire/flatten.c
-        wire/wire.c
-    HEADERS
-        base/alloc.h
-        base/arena.h
-        base/bytes.h
-        base/crc32c.h
-        base/hash.h
-        base/map.h
-        base/sha1.h
-        base/sha256.h
-        base/sort.h
-        base/status.h
-        client/client.h
-        client/state.h
-        disk.h
-        host.h
-        kv/kv.h
-        kv/types.h
-        kv/watch.h
-        lease/lease.h
-        library.h
-        member/backup.h
-        member/cluster.h
-        member/engine.h
-        member/member.h
-        member/snapshot.h
-        member/state.h
-        raft/raft.h
-        raft/text.h
-        raft/types.h
-        wal/record.h
-        wal/text.h
-        wal/wal.h
-        wire/format.h
-        wire/wire.h
-    TABLES
-        base/status.def)
+        wire/wire.c)
+
+# Users include library.h. Each header keeps its path in the tree.
+set(headers
+    base/alloc.h
+    base/arena.h
+    base/bytes.h
+    base/sha256.h
+    base/status.def
+    base/status.h
+    client/client.h
+    disk.h
+    host.h
+    kv/kv.h
+    kv/types.h
+    kv/watch.h
+    lease/lease.h
+    library.h
+    member/backup.h
+    member/cluster.h
+    member/member.h
+    raft/raft.h
+    raft/text.h
+    raft/types.h
+    wal/text.h
+    wal/wal.h
+    wire/wire.h)
+foreach(header ${headers})
+    cmake_path(GET header PARENT_PATH folder)
+    install(FILES ${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/faultline/core/${folder})
+endforeach()
+install(TARGETS faultline_core EXPORT faultline ARCHIVE)
+set_target_properties(faultline_core PROPERTIES EXPORT_NAME core)
 
 # A member looks over itself after every call where that may cost time.
 if(FAULTLINE_SANITIZE)

@@ -15,46 +15,34 @@ faultline_embed(faultline_reports report_campaign_style page/campaign.css page/a
 faultline_embed(faultline_reports report_campaign_script page/campaign.js)
 faultline_embed(faultline_reports report_activity_style page/activity.css)
 
-faultline_sources(reports
-    SOURCES
-        bundle.c
-        bundle_files.c
-        bundle_match.c
-        commands.c
-        explanation.c
-        explanation_json.c
-        flight.c
-        functions.c
-        functions_write.c
-        json.c
-        json_modes.c
-        json_values.c
-        markdown.c
-        origin.c
-        regressions.c
-        report.c
-        run.c
-        scripts.c
-        steps.c
-        spreadsheet.c
-        text.c
-        stored_gates.c
-        trend.c
-        trend_write.c
-        version.c
-        write_error.c
-        xml.c
-    HEADERS
-        bundle.h
-        flight.h
-        markdown.h
-        origin.h
-        report.h
-        run.h
-        scripts.h
-        text.h
-        trend.h
-        xml.h
+target_sources(faultline_reports PRIVATE
+    bundle.c
+    bundle_files.c
+    bundle_match.c
+    commands.c
+    explanation.c
+    explanation_json.c
+    flight.c
+    functions.c
+    functions_write.c
+    json.c
+    json_modes.c
+    json_values.c
+    markdown.c
+    origin.c
+    regressions.c
+    report.c
+    run.c
+    scripts.c
+    steps.c
+    spreadsheet.c
+    text.c
+    stored_gates.c
+    trend.c
+    trend_write.c
+    version.c
+    write_error.c
+    xml.c
 )
 add_subdirectory(activity)
 add_subdirectory(ci)

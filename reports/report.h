@@ -46,8 +46,6 @@ uint32_t report_write(const struct report_files *files, const struct campaign *c
 
 /* One by one. Their bytes depend on what was found, never on when or how fast. */
 void report_json(const struct campaign *campaign, FILE *out);
-void report_html(const struct campaign *campaign, FILE *out);
-void report_html_compared(const struct campaign *campaign, const struct report_trend *trend, FILE *out);
 /* With the trend and the model that `files` has. */
 void report_html_page(const struct campaign *campaign, const struct report_files *files, FILE *out);
 void report_junit(const struct campaign *campaign, FILE *out);

@@ -3,13 +3,6 @@
 # mimalloc's; under sanitizers malloc's, so that they see every block.
 
 faultline_library(sim
-    TABLES
-        check/judges.def
-        script/api.def
-        target/capabilities.def
-        trace/events.def
-        world/coverage.def
-        world/options.def
     NEEDS faultline::core PkgConfig::FAULTLINE_LUA
     USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SECCOMP PkgConfig::FAULTLINE_ZLIB
         PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS} m)

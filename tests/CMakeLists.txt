@@ -130,7 +130,7 @@ faultline_test(core wal SOURCES log_twin.c model_disk.c test_crash.c test_create
     test_wal.c)
 faultline_test(core wire SOURCES equal.c messages.c test_wire.c)
 
-faultline_test(campaign . SOURCES fake_script.c fixture.c test_campaign.c test_cpu_count.c test_interval.c test_pool.c test_rank_test.c test_reduce.c test_story.c test_text.c test_time_left.c)
+faultline_test(campaign . SOURCES fake_script.c fixture.c test_campaign.c test_cpu_count.c test_interval.c test_pool.c test_rank_test.c test_story.c test_text.c test_time_left.c)
 faultline_test(reports . SOURCES ../campaign/fake_script.c ../campaign/fixture.c page_read.c test_agreement.c test_db.c
     test_flight.c test_page.c test_perfetto.c test_reports.c tiny.c NEEDS PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_XML)
 # A group of the unity build brings the real functions along. Those of fake_script.c come first, and so are used.
@@ -287,6 +287,8 @@ foreach(page ${pages})
 endforeach()
 faultline_test_script(manual_opening "scenarios/manual;unsanitized" readme.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline> --opening)
 faultline_test_script(layering "core;layering" layering.sh ${PROJECT_SOURCE_DIR})
+add_test(NAME dead_functions COMMAND ${limited} 60 python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/dead_functions.py ${PROJECT_SOURCE_DIR})
+set_tests_properties(dead_functions PROPERTIES LABELS "core;layering" TIMEOUT ${hang_timeout})
 faultline_test_script(installed "core;layering" install/installed.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
 faultline_test_script(cores_adapters "sim;script" cores/adapters.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(selection "scenarios;unsanitized" selection/test.sh ${PROJECT_BINARY_DIR})
@@ -308,7 +310,6 @@ faultline_test_script(ci_cases "campaign;script" ci/cases.sh $<TARGET_FILE:fault
 faultline_test_script(ci_nights "campaign;unsanitized" ci/nights.sh $<TARGET_FILE:faultline>)
 faultline_test_script(ci_targets "server;unsanitized" ci/targets.sh $<TARGET_FILE:faultline> ${CMAKE_C_COMPILER})
 if(NOT FAULTLINE_SANITIZE)
-    faultline_test_script(released "core;layering" compat/released.sh ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER})
     faultline_test_script(library "core" install/library.sh ${PROJECT_BINARY_DIR})
 endif()
 # Sanitizers have functions of their own where the program watches what a core calls.

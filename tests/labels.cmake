@@ -28,7 +28,6 @@ faultline_label(sim/check "check_.*" "quorums_.*" "clients_(inheritance|leases|o
     history_fuzz input_fields input_histories published verdicts_allowances workloads_guarded)
 faultline_label(sim/cluster "cluster_(bootstrap|broken|damage|evidence|logs|remedies)")
 faultline_label(sim/cmd cli help "commands_help_.*" "input_.*" bundle campaign_defaults commands_options commands_parser campaign_guesses results results_last suites_command results_outputs sweep trace server_commands)
-faultline_label(sim/compat installed released released_inputs)
 faultline_label(sim/deployment "compose_(containers|differential|environment|files|forms|fuzz|public|specification)"
     "kubernetes_reader.*")
 faultline_label(sim/debug debug_moment debug_stack_list gdb_protocol debugger_gdb debugger_walks_subject)

@@ -17,9 +17,9 @@
 set -eu
 cd "$1"
 
-# Only the encoder knows the stored names of evidence. limits.c keeps the released check_tally.
-if grep -rnE 'check_tally\(|stored_name|tall(y->|ies\[[a-z]*\]\.)counts\b' --include='*.c' sim reports |
-    grep -vE '^sim/(check/(evidence_names|limits)|campaign/evidence)\.c:'; then
+# Only the encoder knows the stored names of evidence.
+if grep -rnE 'stored_name|tall(y->|ies\[[a-z]*\]\.)counts\b' --include='*.c' sim reports |
+    grep -vE '^sim/(check/evidence_names|campaign/evidence)\.c:'; then
     echo "found the stored form of evidence, expected the fields of sim/check/evidence.h"
     exit 1
 fi
@@ -85,7 +85,6 @@ BEGIN {
     allow("sim/cluster", "core/ sim/base/ sim/check/* sim/etcd/ sim/server/")
     allow("sim/suites", "core/ sim/base/ sim/campaign/ sim/check/finding/ sim/cmd/ sim/script/ sim/server/ sim/symbols/* sim/world/ sim/debug/debug.h")
     allow("sim/debug", "core/base/ sim/base/ sim/linux/inspect.h sim/script/script.h sim/server/ sim/symbols/debugging.h")
-    allow("sim/compat", "core/ sim/ reports/")
     allow("sim/script", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/target/* sim/trace/* sim/world/ sim/check/client/last_lease.h")
     allow("sim/campaign", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/script/ sim/target/* sim/trace/* sim/world/")
     allow("sim/shrink", "core/ sim/base/ sim/campaign/ sim/check/* sim/check/finding/ sim/script/ sim/target/* sim/trace/* sim/world/")
@@ -143,7 +142,7 @@ function fits(target, pattern) {
     folder = folder_of($1)
     good = folder_of($2) == folder
     # Targets implement the machines of a world, so they see its inside.
-    is_friend = folder == "sim/compat" || (folder ~ /^sim\/(target|server)$/ && $2 == "sim/world/inside.h")
+    is_friend = folder ~ /^sim\/(target|server)$/ && $2 == "sim/world/inside.h"
     # Drivers and the debugger work on the machines of the server target.
     is_friend = is_friend || (folder ~ /^sim\/(cluster|debug|drivers|etcd)$/ && $2 == "sim/server/state.h")
     # Drivers in Lua run in the sandbox of scenarios, and attach to containers.

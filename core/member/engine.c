@@ -185,13 +185,6 @@ void member_engine_answer_change(struct member *member, uint64_t now_ns, uint64_
     }
 }
 
-void member_engine_changed(struct member *member, uint64_t now_ns, uint64_t number)
-{
-    if (member->configuration.voters.count == 1) {
-        member_engine_answer_change(member, now_ns, number, member->cluster.members, member->cluster.count);
-    }
-}
-
 void member_engine_refused(struct member *member, uint64_t now_ns, uint64_t number, bool is_unknown)
 {
     if (member_enter(member, now_ns)) {

@@ -47,8 +47,6 @@ void member_engine_read_refused(struct member *member, uint64_t now_ns, uint64_t
 /* Reports success for a change whose payload cannot commit until the new member has started. */
 void member_engine_answer_change(struct member *member, uint64_t now_ns, uint64_t number,
                                  const struct wire_member *members, uint32_t count);
-/* Deprecated: the same for a sole voter, with a member list that lacks the change. */
-void member_engine_changed(struct member *member, uint64_t now_ns, uint64_t number);
 /* What was asked with this number has surely not happened, or nobody knows whether it has. */
 void member_engine_refused(struct member *member, uint64_t now_ns, uint64_t number, bool is_unknown);
 /* All that entries decide, for a snapshot; and in its place what a snapshot says. false: it

@@ -202,7 +202,6 @@ struct member_alarm {
 };
 
 enum { MEMBER_ALARMS_MAX = 32 };
-enum { MEMBER_WAITING_MAX = 4096 }; /* Deprecated: the member no longer uses this limit. */
 
 struct member_alarms {
     struct member_alarm list[MEMBER_ALARMS_MAX]; /* In the order they were raised. */

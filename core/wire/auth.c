@@ -20,26 +20,10 @@ struct wire_request wire_auth_request(const struct wire_auth_change *change, str
                                  .operation = {base_bytes_of(FUNCTION), base_buffer_view(arguments)}};
 }
 
-/* Programs written for 0.3.0 name no function, and spread the change over other fields. */
-static struct wire_auth_change read_released(const struct wire_request *request)
-{
-    return (struct wire_auth_change){.action = (enum wire_auth)request->alarm,
-                                     .user = request->member.name,
-                                     .role = request->member.peer_url,
-                                     .password = request->op.value,
-                                     .key = request->op.key,
-                                     .range_end = request->op.range_end,
-                                     .access = (unsigned)request->watch};
-}
-
 bool wire_auth_read(const struct wire_request *request, struct wire_auth_change *out)
 {
     if (request->kind != WIRE_OPERATION) {
         return false;
-    }
-    if (request->operation.function.size == 0) {
-        *out = read_released(request);
-        return request->alarm < WIRE_AUTH_COUNT;
     }
     struct base_reader reader;
     base_reader_init(&reader, request->operation.arguments);

@@ -66,8 +66,7 @@ enum wire_request_kind {
     WIRE_BACKUP,        /* watch: 0 begins one, else the number of one begun; revision: its next byte */
     WIRE_DEFRAGMENT,    /* the member writes its database anew, and does nothing else meanwhile */
     WIRE_OPERATION,     /* operation; op.key may name the key that it concerns. The built-in core has none */
-    WIRE_REQUEST_KIND_COUNT,
-    WIRE_AUTH = WIRE_OPERATION /* Deprecated: authentication is the operation "auth". */
+    WIRE_REQUEST_KIND_COUNT
 };
 
 /* What the operation "auth" does. */

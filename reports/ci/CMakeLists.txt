@@ -1,10 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_sources(reports
-    SOURCES
-        github.c
-        junit.c
-        reason.c
-        tap.c
-    HEADERS
-        github.h
+target_sources(faultline_reports PRIVATE
+    github.c
+    junit.c
+    reason.c
+    tap.c
 )

@@ -269,15 +269,3 @@ void report_db_find_gaps(sqlite3 *handle, struct campaign *campaign)
     }
     (void)sqlite3_finalize(row);
 }
-
-char **report_db_gaps(sqlite3 *handle, size_t *count)
-{
-    struct campaign campaign = {0};
-    report_db_find_gaps(handle, &campaign);
-    for (size_t i = 0; i < campaign.console_gap_count; i++) {
-        free(campaign.console_gaps[i]);
-    }
-    free(campaign.console_gaps);
-    *count = campaign.gap_count;
-    return campaign.gaps;
-}

@@ -53,7 +53,4 @@ enum report_db_end_kind {
 /* Records how the campaign ended. */
 void report_db_put_end(struct report_db *db, enum report_db_end_kind kind);
 
-/* Describes the missing and unfinished shards. The caller frees each string and the array. */
-char **report_db_gaps(sqlite3 *handle, size_t *count);
-
 #endif

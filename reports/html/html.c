@@ -61,11 +61,6 @@ void report_html_declared_value(const char *metric, const struct campaign_declar
     fputs(campaign_value_text(metric, declared, value, text), out);
 }
 
-void report_html_value(const char *metric, double value, FILE *out)
-{
-    report_html_declared_value(metric, &(struct campaign_declaration){0}, value, out);
-}
-
 void report_html_figure_label(const char *claim, const char *metric, FILE *out)
 {
     char label[SCRIPT_TEXT_MAX];
@@ -93,11 +88,6 @@ void report_html_claim_figure(const char *claim, const struct campaign_metric *m
         fprintf(out, " to %s (%zu values)", campaign_figure_text(claim, metric, all.max, text), metric->count);
     }
     fputs("</span></div>\n", out);
-}
-
-void report_html_figure(const struct campaign_metric *metric, FILE *out)
-{
-    report_html_claim_figure("", metric, out);
 }
 
 /* A square for each scenario: where to look, at a glance. */
@@ -258,14 +248,4 @@ void report_html_page(const struct campaign *campaign, const struct report_files
     fputs("<script>\n", out);
     (void)fwrite(report_campaign_script, 1, report_campaign_script_size, out);
     fputs("</script>\n</body></html>\n", out);
-}
-
-void report_html_compared(const struct campaign *campaign, const struct report_trend *trend, FILE *out)
-{
-    report_html_page(campaign, &(struct report_files){.trend = trend}, out);
-}
-
-void report_html(const struct campaign *campaign, FILE *out)
-{
-    report_html_compared(campaign, NULL, out);
 }

@@ -14,13 +14,9 @@ const char *report_html_class(enum campaign_verdict verdict);
 bool report_html_has_failed(const struct campaign_tally *tally);
 /* Writes "election_time" as "election time". */
 void report_html_name(const char *metric, FILE *out);
-/* Writes a metric's value with the unit that its name implies. */
-void report_html_value(const char *metric, double value, FILE *out);
 /* The same with the unit that `record` has declared, if it has. */
 void report_html_declared_value(const char *metric, const struct campaign_declaration *declared, double value,
                                 FILE *out);
-/* Writes a metric's distribution, median, range and count. */
-void report_html_figure(const struct campaign_metric *metric, FILE *out);
 
 /* --- html_failure.c --- */
 
@@ -38,7 +34,6 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
 void report_html_limits(const struct campaign *campaign, FILE *out);
 /* A table of what each checker examined, and its exemptions. */
 void report_html_evidence(const struct campaign_tally *tally, FILE *out);
-void report_html_claims(const struct campaign *campaign, FILE *out);
 struct campaign_claim;
 /* The claim's verdict, which is not shown as good if a catalogued bug breaks the claim. */
 void report_html_claim_tag(const struct campaign_claim *claim, FILE *out);

@@ -274,8 +274,3 @@ void report_html_bugs(const struct campaign *campaign, FILE *out)
     }
     campaign_claims_release(&claims);
 }
-
-void report_html_claims(const struct campaign *campaign, FILE *out)
-{
-    report_html_modes(campaign, &(struct report_files){0}, out);
-}

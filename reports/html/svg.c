@@ -105,11 +105,6 @@ static const char *name_of(const struct campaign_failure *failure, uint32_t mach
     return name;
 }
 
-const char *report_svg_class(const char *text)
-{
-    return report_fault_marks_class(NULL, &(struct campaign_event){.text = (char *)(uintptr_t)text});
-}
-
 void report_svg_seeds(const struct campaign_metric *metric, FILE *out)
 {
     double low = metric->values[0];

@@ -11,8 +11,6 @@
 /* A small histogram of a closed tally's metric, with its median marked. */
 /* The first values of a metric, each above its seed's place. */
 void report_svg_seeds(const struct campaign_metric *metric, FILE *out);
-/* "fault", "leader" or "mark": how loud an event is, by what it says. Only for results without spans. */
-const char *report_svg_class(const char *text);
 void report_svg_distribution(const struct campaign_metric *metric, FILE *out);
 /* A lane for each machine, a mark for each event; what happened is in its title. */
 void report_svg_timeline(const struct campaign_failure *failure, FILE *out);

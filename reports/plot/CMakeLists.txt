@@ -1,19 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_sources(reports
-    SOURCES
-        draw.c
-        figures.c
-        figures_origin.c
-        omissions.c
-        plot.c
-        plot_axis.c
-        plot_page.c
-        plot_units.c
-    HEADERS
-        draw.h
-        figures.h
-        figures_origin.h
-        plot.h
-        plot_axis.h
-        plot_page.h
+target_sources(faultline_reports PRIVATE
+    draw.c
+    figures.c
+    figures_origin.c
+    omissions.c
+    plot.c
+    plot_axis.c
+    plot_page.c
+    plot_units.c
 )

@@ -200,12 +200,6 @@ static char *read_text(const char *path)
     return text;
 }
 
-char *report_draw_svg(const struct report_experiment *experiment, uint32_t slot, char why[REPORT_WHY_MAX])
-{
-    struct report_omissions omissions = {0};
-    return report_draw_svg_counting(experiment, slot, &omissions, why);
-}
-
 char *report_draw_svg_counting(const struct report_experiment *experiment, uint32_t slot,
                                struct report_omissions *omissions, char why[REPORT_WHY_MAX])
 {

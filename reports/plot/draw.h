@@ -11,7 +11,5 @@
  * describes the first figure that was not drawn. */
 bool report_draw(const struct report_experiment *experiment, const char *folder, const char *origin,
                  char error[REPORT_TEXT_MAX]);
-/* One figure as SVG, for free(). NULL: `why` says why it was not drawn. */
-char *report_draw_svg(const struct report_experiment *experiment, uint32_t slot, char why[REPORT_WHY_MAX]);
 
 #endif

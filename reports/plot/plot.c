@@ -713,13 +713,6 @@ static void count_mistakes_of_scale(struct report_drawing *plot)
     }
 }
 
-bool report_plot(const struct report_experiment *experiment, const struct script_figure *figure,
-                 const char *name, FILE *out, char why[REPORT_WHY_MAX])
-{
-    struct report_omissions omissions = {0};
-    return report_plot_counting(experiment, figure, name, out, &omissions, why);
-}
-
 bool report_plot_counting(const struct report_experiment *experiment, const struct script_figure *figure,
                           const char *name, FILE *out, struct report_omissions *omissions,
                           char why[REPORT_WHY_MAX])

@@ -17,8 +17,4 @@ struct report_experiment {
 
 enum { REPORT_WHY_MAX = 200 };
 
-/* One of its figures, as NAME.svg, .pdf and .png. false: there is nothing to draw, and `why` says so. */
-bool report_plot(const struct report_experiment *experiment, const struct script_figure *figure,
-                 const char *name, FILE *out, char why[REPORT_WHY_MAX]);
-
 #endif

@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_sources(reports
-    SOURCES
-        columns.c
-        html.c
-        markdown.c
-        rows.c
-        sweep_rows.c
-        sweeps.c
+target_sources(faultline_reports PRIVATE
+    columns.c
+    html.c
+    markdown.c
+    rows.c
+    sweep_rows.c
+    sweeps.c
 )

@@ -31,7 +31,6 @@ struct sim_marks {
 struct sim_preemption {
     struct sim_marks given;   /* By --preempt; every run starts with them. */
     struct sim_marks current; /* Of this run. */
-    struct sim_marks known;   /* Deprecated: unused, because a run must not depend on earlier ones. */
     bool must_repeat;         /* The run has found a new mark, and is void. */
 };
 

@@ -123,38 +123,3 @@ bool campaign_arguments_read(struct campaign_arguments *arguments, int count, ch
     }
     return true;
 }
-
-static size_t width_of(const struct campaign_argument *known)
-{
-    return strlen(known->name) + 1 + (known->takes ? strlen(known->takes) : 0);
-}
-
-static struct {
-    void (*told)(void *context, const struct campaign_arguments *arguments);
-    void *context;
-} listener;
-
-void campaign_arguments_tell(void (*told)(void *context, const struct campaign_arguments *arguments), void *context)
-{
-    listener.told = told;
-    listener.context = context;
-}
-
-void campaign_arguments_help(const struct campaign_arguments *arguments, FILE *out)
-{
-    if (listener.told) {
-        listener.told(listener.context, arguments);
-        return;
-    }
-    size_t width = CAMPAIGN_ARGUMENT_WIDTH;
-    for (uint32_t i = 0; i < arguments->known_count; i++) {
-        size_t own = width_of(&arguments->known[i]);
-        width = own > width ? own : width;
-    }
-    fprintf(out, "usage: faultline %s %s\n", arguments->command, arguments->usage);
-    for (uint32_t i = 0; i < arguments->known_count; i++) {
-        const struct campaign_argument *known = &arguments->known[i];
-        int rest = (int)(width - width_of(known));
-        fprintf(out, "  %s %s%*s %s\n", known->name, known->takes ? known->takes : "", rest, "", known->help);
-    }
-}

@@ -40,11 +40,5 @@ struct campaign_arguments {
 /* Read `count` words. false: the complaint was written to `complaints`. */
 bool campaign_arguments_read(struct campaign_arguments *arguments, int count, char *const *given,
                              FILE *complaints);
-/* The usage line and the options with their help. */
-void campaign_arguments_help(const struct campaign_arguments *arguments, FILE *out);
-/* Who makes something else of a command's options than its help is told them in its place; NULL:
- * nobody is, and the help is written again. */
-void campaign_arguments_tell(void (*told)(void *context, const struct campaign_arguments *arguments),
-                             void *context);
 
 #endif

@@ -272,14 +272,6 @@ void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
     campaign_command_release(&command);
 }
 
-void campaign_print_command(FILE *out, const char *command, const struct campaign_plan_options *plan,
-                            const struct script_scenario *scenario, uint64_t seed)
-{
-    struct campaign_command whole = campaign_command_for_run(command, plan, scenario, seed);
-    campaign_command_print(out, &whole);
-    campaign_command_release(&whole);
-}
-
 void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
                            const struct script_scenario *scenario, uint64_t seed)
 {

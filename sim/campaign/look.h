@@ -8,7 +8,6 @@
 
 /* Failures of one scenario that are looked at again. */
 enum { CAMPAIGN_LOOKS_MAX = 8 };
-enum { CAMPAIGN_EVENTS_MAX = 240 }; /* Deprecated: a timeline has no fixed size. */
 
 struct campaign_look {
     const struct script_param *params;

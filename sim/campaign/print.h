@@ -49,9 +49,6 @@ void campaign_print_core(FILE *out, const struct campaign_plan_options *plan);
 /* The command that replays a seed, without a newline. */
 void campaign_print_replay(FILE *out, const struct campaign_plan_options *plan,
                            const struct script_scenario *scenario, uint64_t seed);
-/* The same seed for another command, such as "explain". */
-void campaign_print_command(FILE *out, const char *command, const struct campaign_plan_options *plan,
-                            const struct script_scenario *scenario, uint64_t seed);
 /* "held", "violated", "wrong", "not judged", "shown" … */
 const char *campaign_verdict_text(const struct campaign_tally *tally);
 

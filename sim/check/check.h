@@ -84,7 +84,6 @@ struct check_options {
     bool is_patient;        /* No member campaigns before its election timeout. */
     bool is_lease_unfenced; /* etcd's own lease behaviour. */
     bool is_lease_noted;    /* What is left of long leases is written to the log. */
-    bool is_foreign;        /* Deprecated: makes `observations` default to CHECK_SEES_EXTERNAL_CORE. */
     uint64_t off;           /* Bits: judges that say nothing. */
     uint64_t shown;         /* Bits: judges whose findings are what the scenario is about. */
     uint64_t untold;        /* Bits: whole rooms (check_room) that are told nothing, to measure what they
@@ -164,8 +163,6 @@ void check_violate(struct check *check, enum check_judge judge, uint64_t time_ns
 /* Records a limit on those of `checkers` that run. */
 void check_limit(struct check *check, enum check_limit_kind kind, uint64_t checkers, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
-/* Adds to a named count of the run. Reports show their sums, also of 0. */
-void check_tally(struct check *check, const char *name, uint64_t count);
 #define CHECK_ASSERTIONS_READ "SDK assertions read"
 /* The evidence of `checkers` is unreadable. One that sees nothing at all is not listed as having run. */
 void check_blind(struct check *check, uint64_t checkers, const char *why);
@@ -195,10 +192,6 @@ struct check_stop {
 void check_stopped(struct check *check, uint64_t now, uint32_t member, const struct check_stop *stop);
 /* From now on its drive says that syncs are done, and they are not. */
 void check_lie(struct check *check, uint64_t now, uint32_t member);
-/* Some member's clock drifts, or stands still for a while. These widen every bound for the rest of the run, so the
- * simulation reports each clock's rate to clocks.h instead. */
-void check_drift(struct check *check, uint32_t drift_ppm);
-void check_freeze(struct check *check, uint64_t duration_ns);
 void check_identity(struct check *check, uint64_t now, uint32_t member, uint64_t cluster_id, raft_id id);
 /* It begins without a log, as whom the others say it is; told after its identity. */
 void check_joined(struct check *check, uint64_t now, uint32_t member);
@@ -289,9 +282,6 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
 /* A client whose traffic is invisible starts or ends. It may write any key, revoke any lease and change
  * the membership. Prefer the narrower calls below, which hold for the rest of the run. */
 void check_unobserved_client(struct check *check, uint64_t now, bool is_running);
-/* An invisible client may write these keys (as in struct kv_op), and use leases of its own. */
-void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes key,
-                           struct base_bytes range_end);
 /* The same for all keys that start with `prefix`. */
 void check_unobserved_prefix(struct check *check, uint64_t now, struct base_bytes prefix);
 /* An invisible client may grant, renew or revoke this lease; 0 stands for a new one. */

@@ -60,7 +60,6 @@ void check_clocks_reset(struct check *check)
     check->clocks->has_led = 0;
     check->clocks->is_leader = 0;
     check->clocks->has_been_fast = 0;
-    check->frozen_ns = 0;
 }
 
 void check_clocks_free(struct check_clocks *clocks)
@@ -143,19 +142,6 @@ void check_clocks_set(struct check *check, uint64_t now, uint32_t member, int64_
             period->drifting |= bit;
         }
     }
-}
-
-/* A C program may report a drift or a freeze without its member and time. That holds for every countdown. */
-void check_drift(struct check *check, uint32_t drift_ppm)
-{
-    if (check->options.drift_ppm < drift_ppm) {
-        check->options.drift_ppm = drift_ppm;
-    }
-}
-
-void check_freeze(struct check *check, uint64_t duration_ns)
-{
-    check->frozen_ns += duration_ns;
 }
 
 /* `period` is NULL before the first. */
@@ -467,7 +453,7 @@ uint64_t check_countdown_latest_end(const struct check *check, struct check_coun
     }
 
     assert(end_ns >= true_end(countdown));
-    return saturated_sum(end_ns, check->frozen_ns);
+    return end_ns;
 }
 
 /* --- verdicts --- */

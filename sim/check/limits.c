@@ -37,13 +37,6 @@ static struct check_limit *find_or_add(struct check *check, const struct check_l
     return entry;
 }
 
-void check_tally(struct check *check, const char *name, uint64_t count)
-{
-    struct check_limit limit = {.kind = CHECK_LIMIT_TALLY};
-    (void)snprintf(limit.text, sizeof limit.text, "%s", name);
-    find_or_add(check, &limit)->count += count;
-}
-
 void check_state(struct check *check, const char *name, bool is_reached)
 {
     char printable[CHECK_LIMIT_TEXT_MAX];

@@ -50,7 +50,7 @@ static uint32_t provided(const struct check_options *options)
     if (options->observations != 0) {
         return options->observations;
     }
-    return options->is_foreign ? CHECK_SEES_EXTERNAL_CORE : CHECK_SEES_BUILT_IN;
+    return CHECK_SEES_BUILT_IN;
 }
 
 struct check_plan check_plan_for(const struct check_options *options)

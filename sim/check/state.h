@@ -196,7 +196,6 @@ struct check {
     bool is_violated;
     struct check_violation known; /* Valid if muted != 0. */
     uint64_t muted;               /* Checkers that a known finding could trip. */
-    uint64_t frozen_ns;           /* The sum of check_freeze. Only clocks.c reads it. */
     bool has_disk;      /* Somebody's disk was told of: durability is judged. */
     bool has_votes;     /* Somebody voted for another: majorities are judged. */
     uint64_t armed[CHECK_COUNT];

@@ -87,9 +87,6 @@ set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-# Needed to link the libraries, but not to build an adapter.
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS
-    "pkg-config, liblua5.4-dev, libmimalloc-dev, libsqlite3-dev, libjansson-dev, libzstd-dev, zlib1g-dev, libseccomp-dev")
 # For --server etcd. Not recommended, because installing them starts a service.
-string(APPEND CPACK_DEBIAN_PACKAGE_SUGGESTS ", etcd-server, etcd-client")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "etcd-server, etcd-client")
 include(CPack)

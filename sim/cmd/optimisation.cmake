@@ -28,7 +28,7 @@ set(busy "^sim/(check/client|drivers|linux|server/machine|world)/")
 set(tallying "^sim/campaign/(campaign|counts|evidence|plan|result|turns)\\.c")
 # What runs once per command or failure.
 string(JOIN "|" cold "^reports/([^/]*$|activity/|ci/|html/|plot/|systems/)" "^sim/campaign/([^/]*$|exhaust/|modes/|timeline/|verdicts/)"
-    "^sim/(cluster|cmd|compat|debug|deployment|explain|image|shrink|suites)/"
+    "^sim/(cluster|cmd|debug|deployment|explain|image|shrink|suites)/"
     "^sim/(check/finding|etcd/config|linux/(inspect|ipc|native|proc)|world/(diagnosis|plant))/"
     "^sim/script/(audit|catalogue|cluster|comparison|deployment|experiment|kubernetes|lock_check|prompt|regression)/"
     "^sim/server/(apps|containers|host|kubernetes|members)/")

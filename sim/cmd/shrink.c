@@ -59,7 +59,7 @@ static void print_effort(FILE *out, uint64_t run_count, uint64_t real_ns, uint64
 }
 
 /* Rewrites one line on a terminal; in a log, adds a line every ten seconds. `context` is the time of the last one. */
-static void show_progress(void *context, const struct campaign_schedule *schedule, uint64_t runs)
+static void show_progress(void *context, size_t action_count, uint64_t runs)
 {
     uint64_t *shown_ns = context;
     bool is_terminal = isatty(STDERR_FILENO);
@@ -70,8 +70,8 @@ static void show_progress(void *context, const struct campaign_schedule *schedul
     *shown_ns = now_ns;
 
     fprintf(stderr, "%sshrinking: %" PRIu64 " run%s", is_terminal ? "\r\033[K" : "", runs, runs == 1 ? "" : "s");
-    if (schedule) {
-        fprintf(stderr, ", %zu action%s left", schedule->act_count, schedule->act_count == 1 ? "" : "s");
+    if (action_count > 0) {
+        fprintf(stderr, ", %zu action%s left", action_count, action_count == 1 ? "" : "s");
     }
     fputs(is_terminal ? "" : "\n", stderr);
 }

@@ -855,18 +855,6 @@ uint64_t sim_disk_used_bytes(const struct sim_disk *disk)
     return disk->used_bytes - sim_disk_space_removed(disk);
 }
 
-uint64_t sim_disk_unsynced_bytes(const struct sim_disk *disk)
-{
-    uint64_t bytes = 0;
-    for (uint32_t i = 0; i < disk->inode_count; i++) {
-        const struct disk_inode *inode = &disk->inodes[i];
-        for (uint32_t k = 0; k < inode->change_count; k++) {
-            bytes += inode->changes[k].size;
-        }
-    }
-    return bytes;
-}
-
 uint64_t sim_disk_written_bytes(const struct sim_disk *disk)
 {
     return disk->written_bytes;

@@ -180,8 +180,6 @@ const struct sim_disk_damage *sim_disk_damage(const struct sim_disk *disk);
 uint64_t sim_disk_used_bytes(const struct sim_disk *disk);
 /* Of a file; 0: there is none. */
 uint64_t sim_disk_size(const struct sim_disk *disk, const char *name);
-/* Deprecated: unused, and kept only because it was released. */
-uint64_t sim_disk_unsynced_bytes(const struct sim_disk *disk);
 uint64_t sim_disk_syncs(const struct sim_disk *disk); /* Completed since the reset. */
 uint64_t sim_disk_written_bytes(const struct sim_disk *disk); /* Likewise. */
 bool sim_disk_is_busy(const struct sim_disk *disk);   /* Something is under way. */

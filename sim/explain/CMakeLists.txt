@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_sources(sim
-    SOURCES
-        branches.c
-        explain.c
-        necessity.c
-        probability.c
-        sample.c
+target_sources(faultline_sim PRIVATE
+    branches.c
+    explain.c
+    necessity.c
+    probability.c
+    sample.c
 )

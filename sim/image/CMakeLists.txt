@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-# Only the program and its tests link this library, so the installed ones gain no dependency.
 add_library(faultline_image STATIC catalog.c folder_archive.c image.c layer.c manifest.c seal.c source.c tree.c unpack.c)
 target_compile_definitions(faultline_image PRIVATE _GNU_SOURCE)
 target_link_libraries(faultline_image PUBLIC faultline::sim

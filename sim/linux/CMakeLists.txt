@@ -2,7 +2,7 @@
 include(CheckSymbolExists)
 check_symbol_exists(__x86_64__ "" FAULTLINE_HAS_SUPERVISOR)
 if(NOT FAULTLINE_HAS_SUPERVISOR)
-    faultline_sources(sim SOURCES other_architecture.c)
+    target_sources(faultline_sim PRIVATE other_architecture.c)
     return()
 endif()
 
@@ -155,5 +155,5 @@ set(sources
     process/timer.c
     simplifications.c
 )
-faultline_sources(sim SOURCES ${sources} ${stub}.c)
+target_sources(faultline_sim PRIVATE ${sources} ${stub}.c)
 set_source_files_properties(${sources} TARGET_DIRECTORY faultline_sim PROPERTIES COMPILE_DEFINITIONS _GNU_SOURCE)

@@ -179,12 +179,6 @@ static struct script_file *read_scenarios(struct script_file *file, struct scrip
     return is_good ? file : NULL;
 }
 
-struct script_file *script_open(const char *path, const struct script_param *params, uint32_t param_count,
-                                char error[SCRIPT_TEXT_MAX])
-{
-    return script_open_for(NULL, path, params, param_count, error);
-}
-
 struct script_file *script_open_for(const struct sim_target *target, const char *path,
                                     const struct script_param *params, uint32_t param_count,
                                     char error[SCRIPT_TEXT_MAX])
@@ -197,11 +191,6 @@ struct script_file *script_open_for(const struct sim_target *target, const char 
     file = read_scenarios(file, source, params, param_count, error);
     script_locale_leave(before);
     return file;
-}
-
-struct script_file *script_open_text(const char *path, struct base_bytes text, char error[SCRIPT_TEXT_MAX])
-{
-    return script_open_text_for(NULL, path, text, error);
 }
 
 struct script_file *script_open_text_for(const struct sim_target *target, const char *path,

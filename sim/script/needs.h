@@ -11,8 +11,6 @@
 extern const char *const script_offers[];
 /* Replaces the older name of a capability at `index` by the current one. */
 void script_offer_rename(lua_State *lua, int index);
-/* Deprecated: describes the default target only. */
-bool script_is_offered(size_t offer);
 
 const struct sim_target *script_target(lua_State *lua);
 void script_need(lua_State *lua, enum sim_capability capability);

@@ -151,16 +151,12 @@ static inline uint64_t script_boot_seed(const struct script_scenario *scenario, 
 
 struct script_file;
 
-/* Read and compile a file and evaluate its top level. NULL when it does not load:
- * `error` then says file, line, what was found and what was expected. */
-struct script_file *script_open(const char *path, const struct script_param *params, uint32_t param_count,
-                                char error[SCRIPT_TEXT_MAX]);
-/* The same of a text that is in no file; `path` is what errors call it. */
-struct script_file *script_open_text(const char *path, struct base_bytes text, char error[SCRIPT_TEXT_MAX]);
-/* Both for a system under test, which is borrowed: `offers` describes it and every run uses it. */
+/* Reads and compiles a file, and evaluates its top level. Returns NULL if it does not load, and `error` then has the file,
+ * the line and the cause. The target is borrowed: `offers` describes it and every run uses it. */
 struct script_file *script_open_for(const struct sim_target *target, const char *path,
                                     const struct script_param *params, uint32_t param_count,
                                     char error[SCRIPT_TEXT_MAX]);
+/* The same for a text that is in no file; `path` is what errors call it. */
 struct script_file *script_open_text_for(const struct sim_target *target, const char *path,
                                          struct base_bytes text, char error[SCRIPT_TEXT_MAX]);
 const struct sim_target *script_file_target(const struct script_file *file);
@@ -251,10 +247,7 @@ struct script_outcome {
     struct sim_coverage *coverage; /* NULL: the run did not come so far. */
     struct script_param *drawn;    /* What param() answered, by name, in order of first use. */
     struct check_plan checkers;    /* All zero if the run did not start. */
-    union {
-        struct script_account *account;      /* NULL unless the run had a sink. */
-        struct sim_impairments *impairments; /* Its released name. */
-    };
+    struct script_account *account; /* NULL unless the run had a sink. */
     struct check_limit *limits;
     uint32_t limit_count;
     const char *inputs; /* Of a violation on a real server: see sim_target.inputs. Otherwise NULL. */

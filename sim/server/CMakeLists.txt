@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-# Only the program and its tests link this library, so the installed ones gain no dependency.
 # libvoidstar.so runs inside supervised programs, which exist only on x86-64.
 set(voidstar ${CMAKE_CURRENT_BINARY_DIR}/voidstar)
 if(FAULTLINE_HAS_SUPERVISOR)

@@ -274,7 +274,7 @@ static void count_run(const struct campaign_shrink_host *host)
 {
     host->shrink->run_count++;
     if (host->options->progress) {
-        host->options->progress(host->options->context, host->size.acts ? &host->size : NULL,
+        host->options->progress(host->options->context, host->action_count,
                                 host->shrink->run_count);
     }
 }
@@ -460,13 +460,7 @@ static int call_is_late(lua_State *lua)
 
 static int call_progress(lua_State *lua)
 {
-    struct campaign_schedule *size = &host_of(lua)->size;
-    free(size->acts);
-    size->act_count = (size_t)lua_tointeger(lua, 1);
-    size->acts = campaign_alloc((size->act_count + 1) * sizeof *size->acts);
-    for (size_t slot = 0; slot < size->act_count; slot++) {
-        size->acts[slot].text = "";
-    }
+    host_of(lua)->action_count = (size_t)lua_tointeger(lua, 1);
     return 0;
 }
 

@@ -14,7 +14,7 @@ struct campaign_shrink_host {
     uint64_t began_ns;             /* Of real time. */
     uint64_t stop_ns;              /* No candidate of the current phase begins later, */
     bool ignores_time;             /* unless this is set. */
-    struct campaign_schedule size; /* For the progress: one empty act for each action of the best plan. */
+    size_t action_count;           /* Of the best plan, for the progress. */
     char error[SCRIPT_TEXT_MAX];   /* The first error of the search itself, which ends it; or "". */
 };
 

@@ -69,15 +69,6 @@ local function text_of(pins)
   return concat(lines, "\n") .. "\n}\n\n" .. movable(script.text)
 end
 
----Released programs print a result as the lines of one `run`.
----@type fun(): string[]
-local function lines_of_run()
-  return { "local all = {}",
-    "local function scenario(_, t) all[#all + 1] = t return function(u) all[#all + 1] = u end end",
-    "local function declare(...)\n" .. movable(host.script.text) .. "\nend",
-    ("declare() all[%d].run(c)"):format(host.script.number) }
-end
-
 -- --- the faults of --exhaust ---
 
 ---@type fun(names: string[], prefix: string): integer
@@ -202,7 +193,7 @@ function kept.write(report, plan, events)
   elseif report.seeds > 0 then
     report.note = "The script already is the regression test, so it is kept whole."
   end
-  report.text, report.lines, report.run = text_of(pins), lines_of_run(), run
+  report.text, report.run = text_of(pins), run
   report.plan = with(plan, { steps = recording.read(calls, events[#events]).steps })
 end
 

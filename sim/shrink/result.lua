@@ -145,7 +145,7 @@ function result.write(report)
     plan = plans.with(plan, { options = plans.with_field(plan.options, "seeds", report.seeds) })
   end
 
-  report.text, report.lines, report.plan, report.run = text_of(plan), printer.lines(plan, guards), plan, run
+  report.text, report.plan, report.run = text_of(plan), plan, run
   report.actions = plans.action_count(minimal)
 end
 

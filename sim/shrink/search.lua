@@ -220,9 +220,7 @@ return function(events)
   if not report.text then kept.write(report, plan, events) end
   if not report.text then return report end
 
-  local options, run = report.plan.options, report.run
-  report.options = {}
-  for i, key in ipairs(options.keys) do report.options[key] = lua_text.value(options.items[i]) end
+  local run = report.run
   report.actions, report.members = report.actions or plans.action_count(report.plan), report.plan.members
   report.time, report.checker, report.sentence = run.time, run.checker, run.sentence
   return report

@@ -59,28 +59,7 @@ static uint64_t number_field(lua_State *lua, const char *name)
     return number;
 }
 
-/* Released programs print the result from its schedule, so that gets one act for each line. */
-static void read_schedule(lua_State *lua, const struct script_tape *tape, struct campaign_shrink *shrink)
-{
-    struct campaign_schedule *schedule = &shrink->schedule;
-    schedule->members = shrink->after.members;
-    (void)lua_getfield(lua, -1, "options");
-    for (size_t slot = 0; slot < SCRIPT_TAPE_OPTIONS; slot++) {
-        const char *name = tape->options[slot].name;
-        schedule->options[slot] = (struct script_tape_option){name, (char *)(uintptr_t)text_field(lua, name, shrink)};
-    }
-
-    (void)lua_getfield(lua, -2, "lines");
-    schedule->act_count = lua_rawlen(lua, -1);
-    schedule->acts = campaign_alloc((schedule->act_count + 1) * sizeof *schedule->acts);
-    for (size_t slot = 0; slot < schedule->act_count; slot++) {
-        (void)lua_rawgeti(lua, -1, (lua_Integer)slot + 1);
-        schedule->acts[slot].text = take_text(lua, shrink);
-    }
-    lua_pop(lua, 2);
-}
-
-static void read_result(lua_State *lua, const struct script_tape *tape, struct campaign_shrink *shrink)
+static void read_result(lua_State *lua, struct campaign_shrink *shrink)
 {
     shrink->before.acts = number_field(lua, "recorded");
     shrink->text = text_field(lua, "text", shrink);
@@ -97,7 +76,6 @@ static void read_result(lua_State *lua, const struct script_tape *tape, struct c
     shrink->seeds_needed = number_field(lua, "seeds");
     (void)snprintf(shrink->sentence, sizeof shrink->sentence, "%s", text_field(lua, "sentence", shrink));
     shrink->note = text_field(lua, "note", shrink);
-    read_schedule(lua, tape, shrink);
 }
 
 /* --- the failing run --- */
@@ -176,13 +154,12 @@ static void search(struct campaign_shrink_host host, struct script_tape *tape, u
     lua_State *lua = open_search(&host);
     script_events_push(lua, base_buffer_view(&tape->events));
     if (campaign_shrink_call(&host, lua, 1)) {
-        read_result(lua, tape, host.shrink);
+        read_result(lua, host.shrink);
     } else {
         host.shrink->end = CAMPAIGN_SHRINK_UNJUDGED;
         (void)snprintf(host.shrink->why, sizeof host.shrink->why, SCRIPT_INTERNAL_ERROR "%.900s", host.error);
     }
     lua_close(lua);
-    free(host.size.acts);
 }
 
 void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_shrink_options *options)
@@ -202,7 +179,6 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
 
 void campaign_shrink_release(struct campaign_shrink *shrink)
 {
-    free(shrink->schedule.acts);
     check_finding_free(shrink->finding);
     base_arena_release(&shrink->texts);
 }

@@ -4,12 +4,9 @@
 #define SIM_SHRINK_SHRINK_H
 
 #include "sim/campaign/plan.h"
-#include "sim/shrink/trial.h"
+#include "sim/script/tape/tape.h"
 
-enum {
-    CAMPAIGN_SHRINK_SEEDS = 20,          /* Unused; see `seeds_tried`. */
-    CAMPAIGN_SHRINK_SEEDS_NS = 500000000 /* Other seeds get this long if --time is used up. */
-};
+enum { CAMPAIGN_SHRINK_SEEDS_NS = 500000000 }; /* Other seeds get this long if --time is used up. */
 
 struct campaign_shrink_options {
     const struct script_file *file;
@@ -19,8 +16,8 @@ struct campaign_shrink_options {
     uint64_t seed;
     uint32_t jobs;
     uint64_t limit_ns; /* Of real time. */
-    /* Called after each trial; may be NULL. `schedule` has the size of the best so far, or is NULL if the script is kept. */
-    void (*progress)(void *context, const struct campaign_schedule *schedule, uint64_t runs);
+    /* Called after each trial; may be NULL. `action_count` is that of the best plan so far, or 0 if the script is kept. */
+    void (*progress)(void *context, size_t action_count, uint64_t runs);
     void *context;
     bool avoids_checkpoints;
     bool has_process_core; /* Its runs are about as expensive as a server's. */
@@ -44,9 +41,7 @@ struct campaign_shrink {
     enum campaign_shrink_end end;
     char why[SCRIPT_TEXT_MAX];
     struct check_violation violation; /* Of the run as it was. */
-    struct campaign_schedule schedule;
     char sentence[512]; /* What breaks the promise in the small one. */
-    bool is_lenient;    /* Always false: the scenario guards its own calls. */
     bool is_late;       /* The time was over before nothing more could be done. */
     struct campaign_shrink_figures before, after;
     uint64_t run_count;
@@ -55,9 +50,8 @@ struct campaign_shrink {
     struct base_arena texts;
     uint64_t lost_count; /* Trials without a verdict. */
     struct check_finding *finding; /* The record of `violation`. */
-    bool lacks_control; /* Always false. */
     enum check_judge checker; /* Of `sentence`. A catalogued bug may have changed its symptom. */
-    const char *text;      /* The scenario. `schedule` has its lines, but not its `seeds` or `sites`. */
+    const char *text;      /* The scenario. */
     uint64_t seeds_needed; /* To meet the failure with 99 % probability; 0 if it is no regression test. */
     size_t seeds_failing_otherwise;
     size_t controls_failing, controls_tried; /* Of other seeds, without the scenario's faults. */

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-# Only the program and its tests link this library, so the installed ones gain no dependency.
 add_library(faultline_symbols STATIC demangle.cpp go.c go_debug_file.c go_parking.c go_stack.c go_table.c
     goroutines.c lock_sites.c native.c search.c statements.c symbols.c unwind.c)
 target_compile_definitions(faultline_symbols PRIVATE _GNU_SOURCE)

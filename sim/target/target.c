@@ -8,6 +8,11 @@ void sim_target_close(struct sim_target *target)
     }
 }
 
+const struct sim_target *sim_target_or_default(const struct sim_target *target)
+{
+    return target ? target : &sim_target_builtin;
+}
+
 void sim_target_repeat(const struct sim_target *target, bool is_repeat)
 {
     target = sim_target_or_default(target);

@@ -187,7 +187,7 @@ extern const struct sim_target sim_target_builtin;
 struct sim_target *sim_target_guest(struct guest_core *core);
 void sim_target_close(struct sim_target *target);
 
-/* NULL stands for the built-in core, unless a program has called the deprecated sim_core_use. */
+/* NULL stands for the built-in core. */
 const struct sim_target *sim_target_or_default(const struct sim_target *target);
 void sim_target_repeat(const struct sim_target *target, bool is_repeat);
 /* Which checkers run, unless a scenario disables some. */

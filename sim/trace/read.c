@@ -510,24 +510,6 @@ void sim_trace_verify(struct sim_trace *trace)
     trace->verifies = true;
 }
 
-void sim_trace_seek(struct sim_trace *trace, uint64_t time_ns)
-{
-    trace->verifies = false; /* What is left out would be missing. */
-    size_t start = trace->block_first;
-    trace->block_next = start;
-    trace->has_ended = false;
-    trace->error[0] = '\0';
-    trace->left = 0;
-    struct block block;
-    while (look_at_block(trace, &block) && block.packed_size > 0 && block.time_ns < time_ns) {
-        start = trace->block_next;
-        trace->block_next += TRACE_BLOCK_HEAD_BYTES + block.packed_size;
-    }
-    trace->block_next = start;
-    trace->has_ended = false;
-    trace->error[0] = '\0';
-}
-
 /* --- choosing --- */
 
 bool sim_trace_kind_is(const struct sim_event_info *info, const char *name)

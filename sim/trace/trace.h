@@ -64,8 +64,6 @@ const struct sim_trace_header *sim_trace_header(const struct sim_trace *trace);
  * own table (sim_trace_info), which is this program's if it wrote the trace. false:
  * the end, or damage. */
 bool sim_trace_next(struct sim_trace *trace, struct sim_event *event);
-/* Begin again at the block that may hold the first event at or after `time_ns`. */
-void sim_trace_seek(struct sim_trace *trace, uint64_t time_ns);
 /* Why sim_trace_next ended before the end mark; NULL when it did not. */
 const char *sim_trace_error(const struct sim_trace *trace);
 /* From here on hold all that is read against the digests in the trace, so that no damage

@@ -73,7 +73,6 @@ const char *sim_station_text(enum sim_station station);
 /* Every fault's name, those of frames behind the others; NULL beyond the last. */
 const char *sim_coverage_name(uint32_t number);
 /* How often the fault of that number happened to anybody. */
-/* Deprecated: unused, and kept only because it was released. */
 uint64_t sim_coverage_total(const struct sim_coverage *coverage, uint32_t number);
 
 #endif

@@ -189,11 +189,102 @@ struct sim_asked {
 enum sim_role { SIM_ROLE_MEMBER, SIM_ROLE_CLIENT, SIM_ROLE_DISCOVERY, SIM_ROLE_APPLICATION };
 
 struct sim_member_state {
-#include "sim/world/member_state.def"
+    /* Identity and start. */
+    uint64_t member_id;
+    uint64_t cluster_id;
+    struct sim_boot boot;
+    const struct sim_restore *restore; /* While it is started from a backup. */
+    bool is_left_behind;               /* The member has been down since another member forced a new cluster of etcd. */
+    bool is_forced;                    /* While it is started as the only member. */
+    bool is_booting;                   /* It has not reported its identity yet. */
+    bool heals;                        /* It restarts when the faults end. */
+    enum sim_station station;          /* While it lives: its Raft role, as others see it. */
+    bool is_learner;
+    struct member_status last; /* As it was when it went down. */
+    uint64_t last_hash;
+
+    /* The core and its interfaces. */
+    struct member *member;
+    struct guest *guest; /* NULL unless it runs an external core. */
+    struct host host;
+    struct host_observer observer;
+    struct sim_random random_raft;
+
+    /* Stages of its work. */
+    struct sim_stage stages[HOST_STAGE_COUNT];
+    uint32_t slow_stages; /* Bits of those with a pace of their own, */
+    uint32_t busy_stages; /* of those that may have something waiting, */
+    uint32_t woken;       /* and of those in the machine's `work`. */
+
+    /* Ticks, on the monotonic clock. */
+    struct sim_soft_timer tick_timer;
+    uint64_t tick_ns;
+    uint64_t tick_base_ns; /* Local instant of tick 0. */
+    uint64_t ticks_told;
+    uint64_t tick_due;           /* Number of the tick the member wants next. */
+    uint64_t tick_next_local_ns; /* Local instant of tick ticks_told + 1. */
+    uint64_t stalled_until_ns;   /* True time; 0: not stalled. */
+    uint64_t stalled_local_ns;   /* Local instants at which a stall or a pause began. */
+    uint64_t paused_local_ns;
+    uint64_t early_ticks;      /* Passed before a gap and not delivered yet: they precede all queued work. */
+    uint32_t work_before_tick; /* After a gap: this much queued work precedes the tick. */
+
+    /* Storage. */
+    struct disk platter;        /* The disk as the core gets it. */
+    struct disk_tag *survivors; /* Unsynced and whole after a power loss, until the restart. */
+    uint32_t survivor_count, survivor_capacity;
+    uint64_t unsynced[SIM_UNSYNCED_FILES]; /* Kinds written and not synced, by file. */
+    struct sim_asked asked[SIM_ASKED_MAX];
+    uint32_t asked_next;
+    uint64_t appended, appended_bytes; /* Entries that its log was given, ever. */
+
+    /* Peers and clients. */
+    struct sim_peer peers[SIM_MEMBERS_MAX];
+    uint32_t peer_count;
+    uint64_t asked_number; /* Its last query, */
+    uint32_t asked_whom;   /* and to whom. */
+    struct sim_connection *connections;
+    uint32_t connection_count, connection_capacity;
+    uint64_t served;
+    bool is_heard; /* The scenario listens to its output. */
+    uint64_t ended_apps; /* Those that shared its machine when it went down, and start with it. Bit 0 is a1. */
+
+    /* The scenario's `data` on the built-in core: see sim/world/data/durations.h. */
+    bool has_data;
+    raft_term data_term;      /* Of the leader that last began to send it to this incarnation; or 0. */
+    uint64_t data_arrival_ns; /* When that transfer ends. */
 };
 
 struct sim_client_state {
-#include "sim/world/client/client_state.def"
+    struct client *client;
+    struct client_host client_host;
+    uint64_t made_ns;
+
+    /* Connections. */
+    uint32_t endpoints[SIM_MEMBERS_MAX];
+    uint8_t endpoint_addresses[SIM_MEMBERS_MAX]; /* Where it believes them to live. */
+    uint32_t endpoint_count;
+    uint64_t told_members; /* The members to call since its list was renewed; 0: all endpoints. */
+    bool is_hanging_up;    /* The scenario has it close its connections. */
+    uint64_t notice_ns;    /* The time it takes to replace a member that is gone; 0: unbounded. */
+    uint64_t pause_ns;     /* The longest backoff between attempts to connect. */
+    uint64_t ping_timeout_ns;
+
+    /* Operations in flight. */
+    uint64_t timeout_ns; /* Of its calls. */
+    struct sim_call *calls;
+    uint32_t call_count, call_capacity;
+    struct sim_watcher *watchers; /* By number. */
+    uint32_t watcher_count, watcher_capacity;
+    uint64_t watch_number;
+    struct sim_kept_lease *kept;
+    uint32_t kept_count, kept_capacity;
+    struct sim_locker *lockers;
+    uint32_t locker_count, locker_capacity;
+    uint16_t ports[SIM_MEMBERS_MAX]; /* These four are as in sim_client_options. */
+    sim_machine_number proxies[SIM_MEMBERS_MAX];
+    char user[SIM_CREDENTIAL_MAX + 1];
+    char password[SIM_CREDENTIAL_MAX + 1];
 };
 
 struct sim_app_options;
@@ -271,27 +362,11 @@ struct sim_machine {
     bool is_harmed;     /* Faults beyond a power loss were done to its disk. */
     bool has_forgotten; /* Its directory was deleted, or put back as it once was. */
 
-    /* The state of the other roles stays zero. Releases up to 0.2 had these fields directly in the
-     * machine, and the installed header still offers them there (sim/compat/v0_2.h). */
-    union {
-        struct sim_member_state as_member;
-#ifdef SIM_RELEASED_FIELD_NAMES
-        struct {
-#include "sim/world/member_state.def"
-        };
-#endif
-    };
-    union {
-        struct sim_client_state as_client;
-#ifdef SIM_RELEASED_FIELD_NAMES
-        struct {
-#include "sim/world/client/client_state.def"
-        };
-#endif
-    };
+    /* The state of the other roles stays zero. */
+    struct sim_member_state as_member;
+    struct sim_client_state as_client;
     struct sim_app_state as_app;
     struct kv *registry; /* The discovery service's store. */
-    bool is_client;      /* Deprecated: true for every role but a member. */
 };
 
 static inline bool sim_is_member(const struct sim_machine *machine)
@@ -460,8 +535,6 @@ void sim_world_halt(struct sim_world *world, enum sim_halt halt, const char *for
     __attribute__((format(printf, 3, 4)));
 struct sim_machine *sim_machine_at(const struct sim_world *world, uint32_t number);
 struct sim_machine *sim_machine_new(struct sim_world *world, enum sim_role role);
-/* Deprecated: use sim_machine_new. */
-struct sim_machine *sim_machine_add(struct sim_world *world, bool is_client);
 void sim_emit(struct sim_world *world, enum sim_event_kind kind, uint32_t machine, const uint64_t *fields);
 void sim_emit_text(struct sim_world *world, enum sim_event_kind kind, uint32_t machine,
                    const uint64_t *fields, struct base_bytes text);
@@ -476,8 +549,6 @@ void sim_cover_asked(struct sim_machine *machine, const struct wire_request *req
 enum sim_station sim_station_of(const struct sim_machine *machine);
 /* sim/target/guest.c: starts a member on an external core. */
 void sim_guest_begin(struct sim_machine *machine, const struct member_config *config, uint64_t local_ns);
-/* Deprecated: has no effect. */
-void sim_guests_reset(uint64_t seed);
 /* reach.c: up to `until_ns` something is done to it: nothing is demanded of it meanwhile. */
 void sim_disturb(struct sim_machine *machine, uint64_t until_ns);
 /* Tell the judges who can catch up. */

@@ -354,7 +354,6 @@ struct sim_machine *sim_machine_new(struct sim_world *world, enum sim_role role)
     machine->world = world;
     machine->number = number;
     machine->role = role;
-    machine->is_client = !is_member;
     machine->is_powered = true;
     machine->is_alive = !is_member;
     machine->outbox_end = &machine->outbox;
@@ -386,11 +385,6 @@ struct sim_machine *sim_machine_new(struct sim_world *world, enum sim_role role)
         sim_link_cover_new_machine(world, number);
     }
     return machine;
-}
-
-struct sim_machine *sim_machine_add(struct sim_world *world, bool is_client)
-{
-    return sim_machine_new(world, is_client ? SIM_ROLE_CLIENT : SIM_ROLE_MEMBER);
 }
 
 /* The ring's 64 buckets should span the usual delay. */

@@ -82,21 +82,10 @@ void sim_world_conclude(struct sim_world *world);
 /* `reason` may be NULL. A halted world takes no further step. */
 enum sim_halt sim_world_halted(const struct sim_world *world, const char **reason);
 
-/* Deprecated: set sim_options.target. Selects an external core (sim/guest/load.h) for all worlds
- * without a target; NULL selects the built-in one. Borrowed. */
-struct guest_core;
-void sim_core_use(struct guest_core *core);
-struct guest_core *sim_core(void);
-/* Does it change who is a member; does it hand leadership over? */
-bool sim_core_can_change(void);
-bool sim_core_can_transfer(void);
 #define SIM_CORE_ENDLESS "a step of the core does not terminate"
 /* Too much processor time has passed. In the middle of a core's step it ends the run, and does not
  * return: for handlers of signals. */
 void sim_core_overdue(void);
-/* The next run is the same seed again, to see whether it is the same run: fresh memory holds
- * something else for a core that reads it, and a process's answers are held against the first. */
-void sim_core_repeat(bool is_again);
 
 /* --- members --- */
 
@@ -292,9 +281,6 @@ void sim_network(struct sim_world *world, const struct sim_link_options *options
 /* The options in force between two machines (0, 0: everybody's). */
 void sim_link_options(struct sim_world *world, sim_machine_number a, sim_machine_number b,
                       struct sim_link_options *out);
-/* Deprecated: no link is cut or held. */
-bool sim_is_network_whole(const struct sim_world *world);
-/* Deprecated: unused, and kept only because it was released. */
 bool sim_is_cut(const struct sim_world *world, sim_machine_number a, sim_machine_number b);
 
 /* --- clients --- */
@@ -363,8 +349,6 @@ void sim_client_disconnect(struct sim_world *world, sim_machine_number client);
 typedef void (*sim_lock_done)(void *context, enum base_status status, int64_t revision, bool is_unknown);
 uint64_t sim_client_lock(struct sim_world *world, sim_machine_number client, struct base_bytes name,
                          int64_t lease, uint64_t within_ns, sim_lock_done done, void *context);
-/* Deprecated: unused, and kept only because it was released. */
-void sim_client_lock_abandon(struct sim_world *world, sim_machine_number client, uint64_t lock);
 
 /* --- the end of a run --- */
 

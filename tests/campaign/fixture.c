@@ -2,6 +2,7 @@
 #define _XOPEN_SOURCE 700
 #include "tests/campaign/fixture.h"
 
+#include "reports/report.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 
@@ -77,4 +78,9 @@ char *fixture_print(struct fixture *fixture, size_t tally)
     (void)fclose(out);
     hide_path(fixture, text);
     return text;
+}
+
+void fixture_html(const struct campaign *campaign, FILE *out)
+{
+    report_html_page(campaign, &(struct report_files){0}, out);
 }

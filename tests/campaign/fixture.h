@@ -21,6 +21,8 @@ void fixture_run(struct fixture *fixture);
 void fixture_release(struct fixture *fixture);
 /* What a report of a campaign that has run writes, for free(). The fixture's path
  * reads "FILE" in it. */
+/* The HTML report without a trend or a model. */
+void fixture_html(const struct campaign *campaign, FILE *out);
 char *fixture_report(const struct fixture *fixture,
                      void (*write)(const struct campaign *campaign, FILE *out));
 /* The failure messages a scenario prints, likewise. */

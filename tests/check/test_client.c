@@ -1,5 +1,6 @@
 /* The client-side checkers on short histories. Numbers refer to etcd's issues with the same symptom. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/clocks.h"
 #include "tests/check/client_rig.h"
 
 #include <criterion/criterion.h>
@@ -219,7 +220,7 @@ Test(check_client, binary_keys_are_escaped)
 Test(check_client, fast_clock_shortens_a_lease)
 {
     put_leased(2);
-    check_drift(box.check, 250000);
+    check_clocks_set(box.check, 0, 1, 250000, 0);
     box.now += 4 * SECOND;
     box_get(2, "a", NULL, 0, 0, 3);
     box_expect_silence();

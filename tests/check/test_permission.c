@@ -161,14 +161,3 @@ Test(check_keys_only, an_omitted_lease_has_its_own_signature, .init = box_open, 
                   .result = {.kind = KV_RANGE, .count = 1, .record_count = 1, .records = &record}});
     box_expect(CHECK_HISTORY, "keys-only read omits the lease");
 }
-
-Test(check_permission, requests_in_the_form_of_0_3_0_still_count)
-{
-    const struct wire_request revoke = {.kind = WIRE_AUTH,
-                                        .alarm = WIRE_AUTH_REVOKE_ROLE,
-                                        .member = {.name = base_bytes_of("ada"),
-                                                   .peer_url = base_bytes_of("app")}};
-    box_reply(box_send(1, revoke), (struct wire_response){0});
-    read_on(1, 0, "a", "", true);
-    box_expect(CHECK_PERMISSION, "may not read key \"a\"");
-}

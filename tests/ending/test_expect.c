@@ -2,7 +2,7 @@
  * of the manual, under "Expectations". */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/verdicts/demand.h"
-#include "sim/compat/v0_14.h"
+#include "sim/campaign/verdicts/scenario_reasons.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 
@@ -46,7 +46,8 @@ static void record(struct campaign_tally *point, uint32_t count, double first, d
         metric = (struct script_metric){.name = row.of, .value = first + run * step};
         (void)campaign_tally_add(point, point->runs + 1, &result);
     }
-    campaign_tally_close(point);
+    campaign_tally_sort(point);
+    campaign_tally_conclude(point);
 }
 
 /* The usual sample, divided by a point whose values are all 1. A namesake of the other point is in another file. */
@@ -85,6 +86,15 @@ static enum campaign_demand_state decided(bool is_inside)
         return is_inside ? CAMPAIGN_UNMET : CAMPAIGN_PARTS;
     }
     return is_inside ? CAMPAIGN_MET : CAMPAIGN_UNMET;
+}
+
+static bool is_undecided(const struct campaign_tally *point)
+{
+    struct campaign_reasons *reasons = campaign_scenario_reasons(point);
+    bool has_held = campaign_reasons_verdict(reasons) == CAMPAIGN_VERDICT_HELD;
+    bool is_listed = campaign_reasons_find(reasons, CAMPAIGN_REASON_UNDECIDED_POINT) != NULL;
+    campaign_reasons_free(reasons);
+    return has_held && is_listed;
 }
 
 static bool says(const char *part)
@@ -159,7 +169,7 @@ Test(ending_expect, an_experiment_fails_only_beyond_its_confidence_interval)
         LAW_READS(verdicts[mode][is_whole][place], campaign_demand_word(state));
         LAW_IS(place == FAR_OUTSIDE || (place == FAR_INSIDE && is_whole),
                campaign_expect_is_sure(tally, &row));
-        LAW_IS(state == CAMPAIGN_UNMET ? CAMPAIGN_MET : state, campaign_point_reservation(tally));
+        LAW_IS(state == CAMPAIGN_OPEN, is_undecided(tally));
     }
 }
 
@@ -198,7 +208,7 @@ Test(ending_expect, an_estimate_of_a_scenario_fails_early_if_enough_runs_all_mis
 
         LAW_IS(story <= PLAIN_BOUND ? CAMPAIGN_UNMET : CAMPAIGN_OPEN, campaign_expect_state(tally, &row));
         LAW_IS(story <= PLAIN_BOUND, says("; worst: seed 1"));
-        LAW_IS(CAMPAIGN_MET, campaign_point_reservation(tally));
+        LAW_IS(false, is_undecided(tally));
     }
 }
 

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/campaign/verdicts/scenario_reasons.h"
+#include "sim/target/target.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 
@@ -87,7 +88,7 @@ Test(ending_inputs, a_shard_reports_only_a_mistake_in_the_command)
 {
     char error[SCRIPT_TEXT_MAX];
     struct script_file *file =
-        script_open_text("rig.lua",
+        script_open_text_for(&sim_target_builtin, "rig.lua",
                          base_bytes_of("for i = 1, 3 do scenario('s' .. i) { run = function() end } end"),
                          error);
     LAW_READS("", file ? "" : error);

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# installed.sh BUILD CC: every installed header, including forwarding headers, compiles on its own, and the links between pages work.
+# installed.sh BUILD CC: only the core's headers are installed, each compiles on its own, and the links between pages work.
 set -eu
 # shellcheck source=tests/helpers.sh
 . "$(dirname "$0")/../helpers.sh"
@@ -22,12 +22,10 @@ cd "$work"
 
 cd usr/include/faultline
 find . -name '*.h' | sort >"$work/headers"
-count=$(wc -l <"$work/headers")
-[ "$count" -ge 100 ] || fail "found $count headers, expected more than a hundred"
-lua=$(pkg-config --silence-errors --cflags lua5.4 || pkg-config --cflags lua)
+{ echo ./core.h && "$2" -MM -I. core/library.h | tr -s ' \\' '\n' | sed -n 's|^core/|./&|p'; } | sort -u >"$work/reached"
+find . -type f | sort | cmp - "$work/reached" || fail "the installed headers are not those that core.h and library.h include"
+is "the libraries" libfaultline_core.a "$(find "$work/usr" -name '*.a' -printf %f)"
 while read -r header; do
-    # The flags are separate words.
-    # shellcheck disable=SC2086
-    echo "#include \"${header#./}\"" | "$2" -std=c17 -fsyntax-only -I. $lua -x c - || fail "$header does not compile"
+    echo "#include \"${header#./}\"" | "$2" -std=c17 -fsyntax-only -I. -x c - || fail "$header does not compile"
 done <"$work/headers"
 finish

@@ -212,7 +212,7 @@ static const struct {
     bool (*fails)(char *text);
 } formats[] = {
     {"console", write_console, console_fails},
-    {"page", report_html, page_fails},
+    {"page", fixture_html, page_fails},
     {"JUnit", report_junit, junit_fails},
     {"JUnit's counts", report_junit, junit_counts_fail},
     {"TAP", report_tap, tap_fails},

@@ -72,14 +72,14 @@ Test(reports, json_has_a_row_for_each_claim, .init = setup, .fini = teardown)
 Test(reports, html_has_coverage_where_there_were_faults, .init = setup, .fini = teardown)
 {
     struct campaign_tally *tally = &fixture.campaign.tallies[0];
-    char *text = fixture_report(&fixture, report_html);
+    char *text = fixture_report(&fixture, fixture_html);
     cr_assert_not(strstr(text, "class=\"matrix\""));
     free(text);
     tally->faults[SIM_FAULT_WIPE][SIM_DOWN] = 11;
     tally->faults[SIM_FAULT_CRASH][SIM_LEADER] = 22;
     tally->frames[SIM_FRAME_LOSE][RAFT_MSG_APP] = 33;
     tally->passed[RAFT_MSG_APP][SIM_LEADER][SIM_FOLLOWER] = 44;
-    text = fixture_report(&fixture, report_html);
+    text = fixture_report(&fixture, fixture_html);
     cr_assert(strstr(text,
                      "2 of 61 fault and role pairs, 1 of 6 fault and message type pairs."));
     cr_assert(
@@ -95,7 +95,7 @@ Test(reports, html_has_coverage_where_there_were_faults, .init = setup, .fini = 
 
 Test(reports, html_is_a_page_and_trusts_no_name, .init = setup, .fini = teardown)
 {
-    char *text = fixture_report(&fixture, report_html);
+    char *text = fixture_report(&fixture, fixture_html);
     cr_assert_not(strstr(text, "<b>one</b>"));
     cr_assert(strstr(text, "&lt;b&gt;one&lt;/b&gt; &amp; breaks"));
     cr_assert_not(strstr(text, "http"), "a page asks nobody for anything");
@@ -112,7 +112,7 @@ Test(reports, html_is_a_page_and_trusts_no_name, .init = setup, .fini = teardown
 /* Every element closes: all before the scripts is also well-formed XML. */
 Test(reports, html_closes_what_it_opens, .init = setup, .fini = teardown)
 {
-    char *text = fixture_report(&fixture, report_html);
+    char *text = fixture_report(&fixture, fixture_html);
     char *body = strstr(text, "<body>");
     char *end = strstr(text, "<script");
     cr_assert(body && end);

@@ -5,6 +5,7 @@
 #include "reports/html/page.h"
 #include "reports/export/perfetto.h"
 #include "sim/campaign/memory.h"
+#include "sim/target/target.h"
 #include "tests/reports/page_read.h"
 
 #include <jansson.h>
@@ -136,7 +137,7 @@ static void play(struct subject *subject, struct sim_sink *sink, struct script_o
 static void subject_init(struct subject *subject, const char *path, uint64_t seed)
 {
     char error[SCRIPT_TEXT_MAX];
-    *subject = (struct subject){.file = script_open(path, NULL, 0, error)};
+    *subject = (struct subject){.file = script_open_for(&sim_target_builtin, path, NULL, 0, error)};
     if (!subject->file) {
         fprintf(stderr, "view: %s\n", error);
         exit(2);

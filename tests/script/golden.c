@@ -3,6 +3,7 @@
 #include "tests/script/golden.h"
 
 #include "sim/script/script.h"
+#include "sim/target/target.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -85,7 +86,7 @@ static void run_case(const char *script, size_t size, struct text *out)
     cr_assert(file);
     cr_assert_eq(fwrite(script, 1, size, file), size);
     fclose(file);
-    struct script_file *opened = script_open("case.lua", NULL, 0, error);
+    struct script_file *opened = script_open_for(&sim_target_builtin, "case.lua", NULL, 0, error);
     if (!opened) {
         add_text(out, "does not load: ");
         add_text(out, error);

@@ -6,6 +6,7 @@
 #include "sim/base/random.h"
 #include "sim/script/diagnostics/warnings.h"
 #include "sim/script/script.h"
+#include "sim/target/target.h"
 #include "sim/script/catalogue/slicing/dependencies.h"
 #include "sim/script/state.h"
 
@@ -141,7 +142,7 @@ static void run_script(const char *script, struct script_worlds **worlds)
     assert(file);
     fwrite(script, 1, strlen(script), file);
     fclose(file);
-    struct script_file *opened = script_open("mutant.lua", NULL, 0, error);
+    struct script_file *opened = script_open_for(&sim_target_builtin, "mutant.lua", NULL, 0, error);
     if (!opened) {
         assert(error[0] != '\0');
         return;

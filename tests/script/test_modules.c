@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/modules.h"
 #include "sim/script/script.h"
+#include "sim/target/target.h"
 
 #include <criterion/criterion.h>
 #include <lauxlib.h>
@@ -103,7 +104,7 @@ Test(script_modules, a_run_reports_the_scenarios_line_and_the_modules)
     struct script_outcome outcome;
     plant("audit.copies", "\nerror 'planted'");
 
-    struct script_file *file = script_open_text("x.lua", base_bytes_of(text), error);
+    struct script_file *file = script_open_text_for(&sim_target_builtin, "x.lua", base_bytes_of(text), error);
     cr_assert(file, "%s", error);
     script_run(file, 0, &(struct script_run_options){.seed = 1}, &worlds, &outcome);
     cr_expect(strstr(outcome.error, "x.lua:2: sim/script/audit/copies.lua:2: planted"), "%s", outcome.error);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/tape/tape.h"
+#include "sim/target/target.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -10,7 +11,7 @@ static void run_with(const char *text, struct script_tape *tape, char digest[33]
     char error[SCRIPT_TEXT_MAX];
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome;
-    struct script_file *file = script_open_text("tape.lua", base_bytes_of(text), error);
+    struct script_file *file = script_open_text_for(&sim_target_builtin, "tape.lua", base_bytes_of(text), error);
     cr_assert(file, "%s", error);
     script_run(file, 0, &(struct script_run_options){.seed = 1, .tape = tape}, &worlds, &outcome);
     cr_assert_eq(outcome.verdict, SCRIPT_HELD, "%s%s", outcome.error, outcome.violation.sentence);

@@ -102,32 +102,6 @@ Test(sim_trace, an_empty_run_is_a_trace_too)
     sim_trace_bytes_release(&bytes);
 }
 
-Test(sim_trace, seeking_finds_the_first_event_at_a_time)
-{
-    uint64_t digest[2];
-    struct sim_trace_bytes bytes = trace_of(30000, 0, digest);
-    struct sim_trace *trace = opened(&bytes, bytes.size);
-    struct sim_event event = {0};
-    for (uint32_t i = 0; i < 20000; i++) {
-        cr_assert(sim_trace_next(trace, &event));
-    }
-    uint64_t number = event.number;
-    uint64_t time_ns = event.time_ns;
-    sim_trace_seek(trace, time_ns);
-    cr_assert(sim_trace_next(trace, &event));
-    cr_assert_leq(event.number, number);
-    cr_assert_gt(event.number, 1);
-    while (event.time_ns < time_ns) {
-        cr_assert(sim_trace_next(trace, &event));
-    }
-    cr_assert_eq(event.number, number);
-    sim_trace_seek(trace, 0);
-    cr_assert(sim_trace_next(trace, &event));
-    cr_assert_eq(event.number, 1);
-    sim_trace_close(trace);
-    sim_trace_bytes_release(&bytes);
-}
-
 Test(sim_trace, equal_runs_do_not_part)
 {
     uint64_t digest[2];

@@ -458,12 +458,6 @@ void campaign_tally_sort(struct campaign_tally *tally)
     campaign_samples_close(tally);
 }
 
-void campaign_tally_close(struct campaign_tally *tally)
-{
-    campaign_tally_sort(tally);
-    campaign_tally_conclude(tally);
-}
-
 /* The smallest value that `percent` of all are not above. */
 static double rank(const struct campaign_metric *metric, size_t percent)
 {

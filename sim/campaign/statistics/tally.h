@@ -99,7 +99,6 @@ struct campaign_event {
     char member[16]; /* As people call it: "m3", "c1", "world". */
     char *text;
     enum campaign_row_kind kind;
-    uint8_t rank; /* Deprecated: always 0. */
     uint32_t
         line; /* In the script's view: of the statement, or of the one that has caused the event; else 0. */
     uint8_t depth;    /* How many statements have called this one. */
@@ -228,8 +227,6 @@ void campaign_tally_init(struct campaign_tally *tally, const struct campaign_uni
 void campaign_tally_release(struct campaign_tally *tally);
 /* Add a run; seeds come in ascending order. Answers whether it counts as held. */
 bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struct campaign_result *result);
-/* Nothing will be added any more: sort the metrics, and give the verdict. */
-void campaign_tally_close(struct campaign_tally *tally);
 
 /* Sort its values. */
 void campaign_metric_sort(struct campaign_metric *metric);

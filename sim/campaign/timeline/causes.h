@@ -5,8 +5,6 @@
 
 #include "sim/campaign/timeline/timeline.h"
 
-enum { CAMPAIGN_FIRST_RANK = 2 }; /* Deprecated: rows have no rank. */
-
 /* Beyond the usual number of rows: for the faults of a run that has few, or else those during the witness; for damage;
  * and for the parts of rows that had to be split. */
 enum {

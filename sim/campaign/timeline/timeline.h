@@ -70,22 +70,14 @@ struct campaign_story {
     bool has_log;       /* The members are server processes. */
     struct campaign_commits *commits;
     /* Borrowed from the run's outcome. Set it before campaign_story_take; see account.h. */
-    union {
-        const struct script_account *account;
-        const struct sim_impairments *impairments; /* Its released name. */
-    };
-    struct campaign_anomaly *anomaly; /* Deprecated: always NULL. */
+    const struct script_account *account;
     struct campaign_calls *calls;
     struct campaign_service_names *services; /* NULL without a Compose file. */
     struct campaign_witness *witness;
-    bool has_roles;                     /* Deprecated: always false. */
-    struct campaign_replies *replies;   /* Deprecated: always NULL. */
     void *trail;                        /* A struct sim_trail, or NULL without a finding. */
-    struct campaign_removals *removals; /* Deprecated: always NULL. */
     uint64_t event_count;               /* As many as the run's trace has. */
     bool has_lost_effects;              /* The script had more than can be kept. */
     bool has_held;
-    bool has_inferred_roles; /* Deprecated: always false. */
     struct campaign_own_events *own_events;
 };
 

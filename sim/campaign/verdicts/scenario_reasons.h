@@ -8,7 +8,7 @@
 /* The reasons as the tally stands, for campaign_reasons_free. */
 struct campaign_reasons *campaign_scenario_reasons(const struct campaign_tally *tally);
 
-/* campaign_tally_close is these two in one. A campaign fills `reasons` later, once it has decided about the scenario's
+/* Call both once nothing more is added. A campaign fills `reasons` later, once it has decided about the scenario's
  * inputs and missing seeds, and has rerun its failures. An earlier list is replaced. */
 void campaign_tally_sort(struct campaign_tally *tally);
 void campaign_tally_conclude(struct campaign_tally *tally);

@@ -69,19 +69,6 @@ static void add_scope(struct check_clients *clients, struct base_bytes key, stru
     }
 }
 
-void check_unobserved_keys(struct check *check, uint64_t now, struct base_bytes key,
-                           struct base_bytes range_end)
-{
-    struct check_clients *clients = check_clients_enter(check, now);
-    if (clients) {
-        add_scope(clients, key, range_end);
-        report(clients, CHECK_STORE_CHECKERS,
-               check_text(clients, "an unobserved client may have changed %s %s",
-                          range_end.size > 0 ? "a range of keys from" : "the key",
-                          check_text_key(clients, key)));
-    }
-}
-
 void check_unobserved_prefix(struct check *check, uint64_t now, struct base_bytes prefix)
 {
     struct check_clients *clients = check_clients_enter(check, now);

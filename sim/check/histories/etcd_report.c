@@ -370,24 +370,3 @@ const char *check_etcd_request_read(const struct check_data *data, const struct 
     check_value_buffer_release(&report.buffers[1]);
     return report.expected;
 }
-
-struct calls {
-    struct check_etcd_call *items;
-    uint32_t count;
-};
-
-static void keep_call(void *context, const struct check_etcd_fact *fact)
-{
-    struct calls *calls = context;
-    if (fact->detail.kind == CHECK_REVISED_VALUE && calls->count < CHECK_ETCD_CALLS_MAX) {
-        calls->items[calls->count++] = fact->call;
-    }
-}
-
-uint32_t check_etcd_report_read(const struct check_data *data, const struct check_event *event,
-                                struct check_etcd_call *calls)
-{
-    struct calls kept = {.items = calls};
-    (void)check_etcd_request_read(data, event, keep_call, &kept);
-    return kept.count;
-}

@@ -6,8 +6,6 @@
 
 #include "sim/check/histories/event.h"
 
-enum { CHECK_ETCD_CALLS_MAX = 512 }; /* The most keys checked per request. */
-
 struct check_etcd_call {
     const struct check_datum *key;
     const struct check_datum *value; /* Long values are given as a hash; "" if neither is present. */
@@ -18,9 +16,5 @@ struct check_etcd_call {
     int64_t revision; /* 0 if the outcome is unknown. */
     int64_t modified;
 };
-
-/* Fills `calls`, an array of CHECK_ETCD_CALLS_MAX, with the reads and writes, and returns the number used. */
-uint32_t check_etcd_report_read(const struct check_data *data, const struct check_event *event,
-                                struct check_etcd_call *calls);
 
 #endif

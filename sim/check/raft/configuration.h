@@ -44,10 +44,6 @@ struct check_standing {
     raft_index base_until;       /* and that change's index. */
 };
 
-/* Whether every quorum of one configuration intersects every quorum of the other. */
-/* Deprecated: it knows only majorities. */
-bool check_configurations_overlap(const struct raft_conf_state *a, const struct raft_conf_state *b);
-
 void check_epochs_release(struct check_epochs *epochs);
 void check_epochs_reset(struct check_epochs *epochs);
 /* It came into force; what it is about is told next. */

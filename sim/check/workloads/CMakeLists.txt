@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_sources(sim SOURCES final_reads.c kinds.c record.c report.c writes.c)
+target_sources(faultline_sim PRIVATE final_reads.c kinds.c record.c report.c writes.c)

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-# Only the program and its tests link this library, so the installed ones gain no dependency.
 add_library(faultline_compose STATIC conflicts.c files.c keys.c merge.c messages.c mounts.c networks.c places.c
     project.c reader.c resources.c scalars.c service.c values.c variables.c)
 target_compile_definitions(faultline_compose PRIVATE _GNU_SOURCE)

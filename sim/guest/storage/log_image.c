@@ -29,14 +29,6 @@ static void drop_snapshot(struct guest_kept *kept)
     kept->has_snapshot = false;
 }
 
-void guest_kept_release(struct guest_kept *kept)
-{
-    guest_kept_truncate(kept, 0);
-    drop_snapshot(kept);
-    base_free(kept->allocator, kept->entries, kept->capacity * sizeof *kept->entries);
-    guest_kept_init(kept, kept->allocator);
-}
-
 uint64_t guest_kept_last(const struct guest_kept *kept)
 {
     return kept->count > 0 ? kept->entries[kept->count - 1].index : kept->snapshot.index;

@@ -16,8 +16,6 @@ struct guest_kept {
 };
 
 void guest_kept_init(struct guest_kept *kept, const struct base_allocator *allocator);
-/* Deprecated: unused, and kept only because it was released. */
-void guest_kept_release(struct guest_kept *kept);
 /* The index of the last entry or the snapshot, or 0. */
 uint64_t guest_kept_last(const struct guest_kept *kept);
 /* Returns NULL if the log lacks the entry. */

@@ -150,12 +150,6 @@ static bool instrument(const struct script_tree *tree, size_t from, const char *
     return true;
 }
 
-bool script_instrument(const struct script_tree *tree, size_t from, const char *watcher, bool with_spies,
-                       struct base_buffer *out)
-{
-    return instrument(tree, from, watcher, with_spies, NULL, out);
-}
-
 bool script_instrument_with(const struct script_tree *tree, size_t from, const struct script_insertions *more,
                             struct base_buffer *out)
 {

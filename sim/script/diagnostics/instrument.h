@@ -18,11 +18,8 @@ struct script_insertions {
     const void *own;
 };
 
-/* Appends the new text from offset `from` on, with the operators of strict/spies.h if asked. Appends nothing and
- * returns false if there is nothing to instrument, or the text already uses the name `watcher`. */
-bool script_instrument(const struct script_tree *tree, size_t from, const char *watcher, bool with_spies,
-                       struct base_buffer *out);
-/* The same with SCRIPT_WATCHER and the spies. `more` may be NULL. */
+/* Appends the new text from offset `from` on, with the operators of strict/spies.h. Appends nothing and returns false if
+ * there is nothing to instrument, or the text already uses the name SCRIPT_WATCHER. `more` may be NULL. */
 bool script_instrument_with(const struct script_tree *tree, size_t from, const struct script_insertions *more,
                             struct base_buffer *out);
 /* state.c: gives the instrumented function on top of the stack its upvalues. */

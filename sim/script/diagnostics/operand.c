@@ -1,8 +1,6 @@
-/* The installed interface, which takes text. Faultline's own code mostly has a tree, and uses syntax/operands.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/diagnostics/operand.h"
 
-#include "sim/script/diagnostics/instrument.h"
 #include "sim/script/syntax/operands.h"
 
 size_t script_operands(struct base_bytes text, size_t start, size_t end,
@@ -27,17 +25,6 @@ size_t script_operands(struct base_bytes text, size_t start, size_t end,
     return operands.count;
 }
 
-void script_operands_conjunct(struct base_bytes text, size_t offset, size_t *start, size_t *end)
-{
-    struct script_tree *tree = script_tree_new_expression(text, *start, *end);
-    if (tree) {
-        const struct script_node *conjunct = script_conjunct_at(tree->root, offset);
-        *start = conjunct->start;
-        *end = conjunct->end;
-    }
-    script_tree_free(tree);
-}
-
 bool script_operands_returned(struct base_bytes function, struct base_bytes *out)
 {
     struct script_tree *tree = script_tree_new_expression(function, 0, function.size);
@@ -47,27 +34,4 @@ bool script_operands_returned(struct base_bytes function, struct base_bytes *out
     }
     script_tree_free(tree);
     return value != NULL;
-}
-
-static bool instrument(struct base_bytes text, size_t from, const char *watcher, bool with_spies,
-                       struct base_buffer *out)
-{
-    struct script_tree *tree = script_tree_new(text, from);
-    bool has_changed = tree && script_instrument(tree, from, watcher, with_spies, out);
-    script_tree_free(tree);
-
-    if (!has_changed && from < text.size) {
-        memcpy(base_buffer_extend(out, text.size - from), text.data + from, text.size - from);
-    }
-    return has_changed;
-}
-
-bool script_operands_watch(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out)
-{
-    return instrument(text, from, watcher, false, out);
-}
-
-bool script_operands_probe(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out)
-{
-    return instrument(text, from, watcher, true, out);
 }

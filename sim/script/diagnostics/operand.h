@@ -27,16 +27,6 @@ struct script_operand {
 size_t script_operands(struct base_bytes text, size_t start, size_t end,
                        struct script_operand out[SCRIPT_OPERANDS_MAX]);
 
-/* Narrow "a and b and c" to the part that contains `offset`. Other conditions and offsets change nothing. */
-void script_operands_conjunct(struct base_bytes text, size_t offset, size_t *start, size_t *end);
-
-/* Append the text from offset `from` to `out`, instrumenting the conditions of expect, eventually and
- * always: "f()" at offset 1234 becomes "watcher(1234, f())". A conjunct without such an operand calls the
- * watcher too, so that the last call shows which one was false. Line numbers are preserved. Returns false
- * if there is nothing to instrument or the text already uses the name `watcher`. */
-bool script_operands_watch(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out);
-/* The same, with the operators of sim/script/strict/spies.h. */
-bool script_operands_probe(struct base_bytes text, size_t from, const char *watcher, struct base_buffer *out);
 /* Find a function's final return expression; false if there is none. */
 bool script_operands_returned(struct base_bytes function, struct base_bytes *out);
 

@@ -173,34 +173,3 @@ bool script_lint_strict(const struct script_file *file, char error[SCRIPT_TEXT_M
     memcpy(error, lint.error, sizeof lint.error);
     return lint.error[0] == '\0';
 }
-
-static bool has_end(struct base_bytes text, struct base_bytes part, bool is_front)
-{
-    size_t from = text.size - part.size;
-    return part.size > 0 && part.size <= text.size &&
-           memcmp(text.data + (is_front ? 0 : from), part.data, part.size) == 0;
-}
-
-bool script_may_ask(const struct script_file *file, const char *param)
-{
-    struct base_bytes name = base_bytes_of(param);
-    for (uint32_t i = 0; i < file->sources->count; i++) {
-        struct script_scanner scanner;
-        struct script_token before = {.kind = SCRIPT_TOKEN_END};
-        script_scanner_init(&scanner, base_buffer_view(&file->sources->items[i].text));
-        for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;) {
-            struct script_token next = script_scan(&scanner);
-            bool is_text = token.kind == SCRIPT_TOKEN_STRING;
-            bool is_key = token.kind == SCRIPT_TOKEN_NAME && script_token_is(&next, "=") &&
-                          (script_token_is(&before, "{") || script_token_is(&before, ","));
-            if (((is_text || is_key) && base_bytes_equal(token.text, name)) ||
-                (is_text && script_token_is(&next, "..") && has_end(name, token.text, true)) ||
-                (is_text && script_token_is(&before, "..") && has_end(name, token.text, false))) {
-                return true;
-            }
-            before = token;
-            token = next;
-        }
-    }
-    return false;
-}

@@ -9,7 +9,5 @@
 
 /* Print a line per undefined name, suspicious duration and duplicate scenario name. */
 void script_doubt(const struct script_file *file, FILE *out);
-/* Deprecated: a guess from the text. Faultline itself uses the parameters that runs have read. */
-bool script_may_ask(const struct script_file *file, const char *param);
 
 #endif

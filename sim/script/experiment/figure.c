@@ -245,36 +245,3 @@ void script_read_figures(lua_State *lua, const struct script_path *path, struct 
 }
 
 /* --- metrics that nothing records --- */
-
-bool script_figures_check(const struct script_file *file, char error[SCRIPT_TEXT_MAX])
-{
-    struct script_recorded_names *all = base_zalloc(&script_memory, sizeof *all);
-    bool is_good = true;
-    bool is_known = false;
-    for (uint32_t i = 0; i < file->count && is_good; i++) {
-        const struct script_scenario *scenario = &file->scenarios[i];
-        for (uint32_t j = 0; j < scenario->figure_count && is_good; j++) {
-            const struct script_figure *figure = &scenario->figures[j];
-            bool is_cdf = strcmp(figure->kind, "cdf") == 0;
-            const char *metric = script_figure_metric(figure);
-            if (!is_known) {
-                script_recorded_names_read(file->sources, all);
-                is_known = true;
-            }
-            is_good = !all->is_certain || script_recorded_names_have(all, metric);
-            if (!is_good) {
-                const char *const keys[] = {"figure", is_cdf ? "x" : "y"};
-                const char *nearest = sim_nearest(metric, all->list, (uint32_t)all->count);
-                uint32_t line =
-                    script_key_line(base_buffer_view(&file->sources->items[0].text), scenario->line, keys, 2);
-                (void)snprintf(
-                    error, SCRIPT_TEXT_MAX,
-                    "%.500s:%u: experiment.figure.%s: the metric \"%.100s\" is never recorded%s%.100s%s",
-                    scenario->file, (unsigned)line, keys[1], metric, nearest ? "; did you mean \"" : "",
-                    nearest ? nearest : "", nearest ? "\"?" : "");
-            }
-        }
-    }
-    base_free(&script_memory, all, sizeof *all);
-    return is_good;
-}

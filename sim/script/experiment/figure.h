@@ -5,7 +5,4 @@
 
 #include "sim/script/script.h"
 
-/* Returns false if a figure draws a metric that the source certainly never records. Campaigns decide from their runs. */
-bool script_figures_check(const struct script_file *file, char error[SCRIPT_TEXT_MAX]);
-
 #endif

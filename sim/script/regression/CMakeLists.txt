@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-faultline_sources(sim SOURCES demands.c failed_assertion.c other_steps.c regression.c)
+target_sources(faultline_sim PRIVATE demands.c failed_assertion.c other_steps.c regression.c)

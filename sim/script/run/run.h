@@ -57,11 +57,6 @@ struct script_task {
     uint32_t function_line;   /* On which its function begins; 0 for a C function. */
     bool has_asserted;
     bool is_in_scenario;      /* Its function is the scenario's, and not Faultline's own. */
-    struct {
-        size_t first, first_of_line;
-        struct script_place place;
-        bool has_asserted;
-    } uses;             /* Always zero. Programs written for 0.6.0 may name it. */
     bool is_background; /* It ends when `run` returns. */
     int handle;         /* A reference that keeps its handle, or 0. */
     struct script_place first_poll; /* Of its first `eventually`, while that waits. */
@@ -129,7 +124,6 @@ struct script_run {
     struct script_reliance *reliance;            /* NULL without --known. */
     uint64_t resumed_ns;                         /* When a task last ran. */
     struct script_evaluated *evaluated;          /* NULL unless its assertions are inputs. */
-    struct sim_impairments *impairments;         /* Always NULL. Programs written for 0.7.0 may name it. */
     uint32_t step;                               /* The last number given to begin_step(). */
     struct script_message_fault *message_faults; /* The newest first. */
     struct script_line_log *lines;               /* NULL unless the run has a sink. */

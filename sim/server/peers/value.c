@@ -198,11 +198,6 @@ const struct server_value *server_path_find(const struct server_path *path, cons
     return value;
 }
 
-bool server_path_number(const struct server_path *path, const struct server_value *root, int64_t *out)
-{
-    return server_value_number(server_path_find(path, root), out);
-}
-
 struct server_path server_path_to_child(const struct server_path *parent, const struct server_value *child)
 {
     assert(parent->depth < SERVER_PATH_STEPS_MAX);

@@ -79,7 +79,6 @@ struct server_path {
 
 /* Returns NULL if the tree has no such value. */
 const struct server_value *server_path_find(const struct server_path *path, const struct server_value *root);
-bool server_path_number(const struct server_path *path, const struct server_value *root, int64_t *out);
 /* `parent` has fewer than SERVER_PATH_STEPS_MAX steps. */
 struct server_path server_path_to_child(const struct server_path *parent, const struct server_value *child);
 struct server_path server_path_to_parent(const struct server_path *path);

@@ -1,6 +1,7 @@
 /* Automatic compaction may take only what its retention permits. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/other_clients.h"
+#include "sim/check/clocks.h"
 #include "tests/check/client_rig.h"
 
 #include <criterion/criterion.h>
@@ -43,7 +44,7 @@ Test(clients_retention, a_revision_stays_for_the_period_after_it_was_replaced)
 Test(clients_retention, a_fast_clock_shortens_the_period)
 {
     check_retention(box.check, 21 * SECOND, 0);
-    check_drift(box.check, 100000);
+    check_clocks_set(box.check, 0, 1, 100000, 0);
     expect_oldest_kept(4);
     cr_assert(box_is_exempt("the retention of a revision ran on a fast clock"));
 }

@@ -196,7 +196,7 @@ trips("lease lists a wrong key…which is", function()
     box.send(api.put("b", "y", { lease = LEASE }))
     if unless "that put may have a revision" then box.send(get "z") { revision = 4 } end
   end
-  if unless "an unobserved client writes it" then check.unobserved_keys("b") end
+  if unless "an unobserved client writes it" then check.unobserved_prefix("b") end
   box.send(lease("time_to_live", { keys = true }))(
     answer(9, { keys = { "a", "b" }, term = unless("a deposed leader answers", even_if("it names no term", 2, 0), 1) }))
 end)
@@ -325,7 +325,7 @@ trips("two holders: m1 gave", function()
     if even_if "that is rejected" then reply { status = "corrupt" } end
   end
   if unless "a client detaches its key" then box.send(api.put("lock/7", "")) end
-  if unless "an unobserved client writes its key" then check.unobserved_keys("lock/7") end
+  if unless "an unobserved client writes its key" then check.unobserved_prefix("lock/7") end
   if unless "its lease is being revoked" then box.send(lease "revoke") end
   if unless "its lease has ended, and the id is reused" then
     revoke()

@@ -23,7 +23,7 @@ end
 trips("not linearizable…read", function()
   written()
   if unless "a delete is in flight" then box.send(api.delete "a") end
-  if unless "an unobserved client writes the key" then check.unobserved_keys("a") end
+  if unless "an unobserved client writes the key" then check.unobserved_prefix("a") end
   if unless "an unobserved client has run" then run_unobserved() end
   if unless "another cluster answers" then box.cluster = 8 end
   box.send(put("A", "x")) {}
@@ -42,7 +42,7 @@ end)
 
 trips("not linearizable…found something other than", function()
   written()
-  if unless "an unobserved client writes the key" then check.unobserved_keys("a") end
+  if unless "an unobserved client writes the key" then check.unobserved_prefix("a") end
   local reply
   if unless "another cluster answers" then
     box.cluster = 8
@@ -145,7 +145,7 @@ end
 trips("has \"y\" on m3, but \"x\" on m1", function()
   written(STALE_READS)
   box.send(put("a", "y"))
-  if unless "an unobserved client writes the key" then check.unobserved_keys("a") end
+  if unless "an unobserved client writes the key" then check.unobserved_prefix("a") end
   if unless "an unobserved client runs" then check.unobserved_client(true) end
   box.final_round { members = 7 }
 

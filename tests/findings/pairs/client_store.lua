@@ -129,7 +129,7 @@ trips("impossible version", function()
   box.filled()
   box.lose(put("a", "y"))
   box.lose(put(unless("both unseen puts had that key", "b", "a"), "y"))
-  if unless "an unobserved client writes the key" then check.unobserved_keys("a") end
+  if unless "an unobserved client writes the key" then check.unobserved_prefix("a") end
   box.put("a", "z")
   box.read("a", record("a", "z", 7, { create_revision = 2, version = 4 }))
 end)
@@ -233,7 +233,7 @@ trips("wrong result…expected at most", function()
   check.initial_revision(9, 0)
   check.initial_key(A)
   box.revision = 9
-  if unless "an unobserved client writes a part of the range" then check.unobserved_keys("m") end
+  if unless "an unobserved client writes a part of the range" then check.unobserved_prefix("m") end
   if unless "an unobserved client writes all keys" then
     check.unobserved_prefix(even_if("they lie beyond the range", "", "\xff"))
   end
@@ -258,7 +258,7 @@ end
 
 trips("wrong result…all its guards were true", function()
   box.filled()
-  if unless "an unobserved client may have added keys" then check.unobserved_keys("m") end
+  if unless "an unobserved client may have added keys" then check.unobserved_prefix("m") end
   box.send(api.txn { { key = "a", range_end = "z", number = 1 } }) {}
 end)
 
@@ -296,7 +296,7 @@ trips("unfounded error…the key exists", function()
   if unless "it is deleted" then box.delete "a" end
   if unless "a delete is in flight" then box.send(delete "a") end
   if unless "an unobserved client writes it" then
-    check.unobserved_keys("a")
+    check.unobserved_prefix("a")
     if unless "that client has made a revision" then box.send(get "z") { revision = 5 } end
   end
   local keep = put("a", "", { flags = "ignore_value" })
@@ -502,9 +502,8 @@ end)
 
 trips("acknowledged write lost: key \"b\"", function()
   box.filled()
-  check.unobserved_keys("a")
-  if unless "a second client writes that key" then check.unobserved_keys("b") end
-  if unless "a second client writes a range from the same key" then check.unobserved_keys("a", "c") end
+  check.unobserved_prefix("a")
+  if unless "a second client writes that key" then check.unobserved_prefix("b") end
   box.next_revision()
   box.read "b"
 end)
@@ -514,13 +513,13 @@ trips("inconsistent replies", function()
   if unless "an unobserved client ran before the revision" then check.unobserved_client(true) end
   box.lose(put("b", "z"))
   box.read "z"
-  check.unobserved_keys("a")
+  check.unobserved_prefix("a")
   box.read("a", record("a", "y", 5, { create_revision = 2, version = 2 }))
 end)
 
 trips("wrong result…guard", function()
   box.filled()
-  if unless "an unobserved client may have filled the range" then check.unobserved_keys("m") end
+  if unless "an unobserved client may have filled the range" then check.unobserved_prefix("m") end
   box.send(api.txn { { key = "d", range_end = "z", number = 1 } }) { result = { succeeded = true } }
 end)
 

@@ -6,6 +6,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/client/state.h"
 #include "sim/script/script.h"
+#include "sim/target/target.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -47,7 +48,7 @@ void __wrap_client_watchers_reset(struct client *client, uint64_t connection)
 int main(int argc, char **argv)
 {
     char error[SCRIPT_TEXT_MAX] = "usage: broken_client FLAW FILE";
-    struct script_file *file = argc == 3 ? script_open(argv[2], NULL, 0, error) : NULL;
+    struct script_file *file = argc == 3 ? script_open_for(&sim_target_builtin, argv[2], NULL, 0, error) : NULL;
     if (!file) {
         (void)puts(error);
         return 2;
