@@ -248,11 +248,6 @@ static void add_record(json_t *object, const struct check_finding *finding)
     if (finding && finding->rule) {
         char *encoded = campaign_finding_encode(finding);
         json_t *record = json_loads(encoded, 0, NULL);
-        (void)json_object_del(record, "released");
-        const json_t *also = json_object_get(record, "also");
-        for (size_t i = 0; i < json_array_size(also); i++) {
-            (void)json_object_del(json_array_get(also, i), "released");
-        }
         json_object_set_new(object, "finding", record);
         free(encoded);
     }
@@ -640,9 +635,6 @@ static json_t *findings_of(const struct campaign *campaign)
         json_object_set_new(one, "signature", text(finding->signature));
         json_object_set_new(one, "checker", text(check_info(finding->violation.judge)->name));
         json_object_set_new(one, "known", json_boolean(finding->is_known));
-        if (finding->is_known_loosely) {
-            json_object_set_new(one, "known_by_old_signature", json_true());
-        }
         if (finding->cause[0] != '\0') {
             json_object_set_new(one, "cause", text(finding->cause));
         }

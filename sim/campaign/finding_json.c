@@ -131,7 +131,6 @@ static json_t *encode_finding(const struct check_finding *finding)
     put_text(object, "message", finding->message);
     put_text(object, "frame", finding->frame);
     put_text(object, "detail", finding->detail);
-    put_text(object, "released", finding->released);
     put_text(object, "bug_id", finding->bug.id);
     put_text(object, "bug_title", finding->bug.title);
     put_text(object, "bug_fix", finding->bug.fix);
@@ -286,7 +285,6 @@ static bool decode_fields(struct check_finding *finding, const json_t *object)
     finding->message = get_text(finding, object, "message");
     finding->frame = get_text(finding, object, "frame");
     finding->detail = get_text(finding, object, "detail");
-    finding->released = get_text(finding, object, "released");
     finding->bug.id = get_text(finding, object, "bug_id");
     finding->bug.title = get_text(finding, object, "bug_title");
     finding->bug.fix = get_text(finding, object, "bug_fix");

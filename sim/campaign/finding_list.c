@@ -109,11 +109,6 @@ static void print_runs(FILE *out, const struct campaign_finding *finding)
             finding->count == 1 ? "" : "s", exhaust_run_name(finding->scenario, finding->seed).text,
             finding->scenario->name, when);
 
-    if (finding->is_known_loosely) {
-        fputs("    accepted by an earlier release's signature, which other failures may share; use the one "
-              "above\n",
-              out);
-    }
     if (campaign_doubts_cause(finding) && finding->bug[0] == '\0') {
         fprintf(out, "    possibly caused by: %s\n", finding->cause);
     }

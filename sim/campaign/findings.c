@@ -126,13 +126,9 @@ static size_t add_record(struct campaign_tally *tally, uint64_t seed, const stru
     (void)snprintf(one.cause, sizeof one.cause, "%s", cause ? cause : "");
 
     const struct check_subject subject = subject_of(tally);
-    enum check_match match = check_known_accepts(tally->accepted, one.record, &subject);
-    if (match == CHECK_MATCH_NONE) {
-        const struct check_subject origin = campaign_origin_of(tally);
-        match = check_known_accepts(tally->accepted, one.record, &origin);
-    }
-    one.is_known = match != CHECK_MATCH_NONE;
-    one.is_known_loosely = match == CHECK_MATCH_RELEASED;
+    const struct check_subject origin = campaign_origin_of(tally);
+    one.is_known = check_known_accepts(tally->accepted, one.record, &subject) ||
+                   check_known_accepts(tally->accepted, one.record, &origin);
     if (slot_of(tally->findings, tally->finding_count, &one) >= SIGNATURES_MAX) {
         (void)snprintf(one.signature, sizeof one.signature, "%s: *", check_info(violation->judge)->name);
     }
@@ -249,7 +245,7 @@ bool campaign_entry_accepts(const struct campaign_tally *tally, size_t slot,
                             const struct campaign_finding *finding)
 {
     return is_in_scope(tally, slot) &&
-           check_known_matches(tally->accepted, slot, finding->record) != CHECK_MATCH_NONE;
+           check_known_matches(tally->accepted, slot, finding->record);
 }
 
 static bool is_used(const struct campaign_tally *tally, size_t slot)

@@ -11,7 +11,6 @@ struct campaign_finding {
     char bug[CHECK_SIGNATURE_MAX]; /* "ID: TITLE (FIX)" if a catalogue has identified it; otherwise "". */
     char cause[48];                /* See check_finding_cause_name; "" for NULL. */
     bool is_known;
-    bool is_known_loosely; /* Only by the signature of an earlier release. */
     uint64_t count;
     uint64_t first_seed;
     /* The run that reached the violation in the least simulated time. */

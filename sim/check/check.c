@@ -309,7 +309,7 @@ static void continue_if_known(struct check *check)
 
 bool check_would_accept(const struct check *check, const struct check_finding *finding)
 {
-    return check_known_accepts(check->options.known, finding, &check->subject) != CHECK_MATCH_NONE;
+    return check_known_accepts(check->options.known, finding, &check->subject);
 }
 
 bool check_has_only_known(const struct check *check)

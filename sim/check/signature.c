@@ -243,7 +243,7 @@ bool check_known_covers(const struct check_known *known, size_t slot, const stru
            (!scope->server || (subject->server && matches_server(scope->server, subject->server)));
 }
 
-static bool matches_current(const struct check_finding *finding, const char *pattern)
+static bool matches_as_placed(const struct check_finding *finding, const char *pattern)
 {
     char signature[CHECK_SIGNATURE_MAX];
     check_finding_line_signature(finding, signature);
@@ -256,93 +256,43 @@ static bool matches_current(const struct check_finding *finding, const char *pat
     return is_match;
 }
 
-/* Version 0.9.0 masked the digits in a test's name, and 0.8.0 named a subtest of Go by its top test. */
-static bool matches_wider_name(const struct check_finding *finding, const char *pattern)
-{
-    const char *name = check_finding_test_in_message(finding);
-    if (!name) {
-        return false;
-    }
-
-    struct check_finding masked = *finding;
-    masked.operand_count = 0;
-    bool is_match = matches_current(&masked, pattern);
-
-    const char *slash = strchr(name, '/');
-    if (!is_match && slash) {
-        struct check_finding *top = check_finding_copy(finding);
-        top->message =
-            check_finding_text(top, "%.*s failed", (int)(slash - finding->message), finding->message);
-        is_match = matches_current(top, pattern);
-        check_finding_free(top);
-    }
-    return is_match;
-}
-
-/* In version 0.9.0, an `expect` of the etcd fuzzer compared the members' keys. The audit now does. */
-static bool matches_former_expectation(const struct check_finding *finding, const char *pattern)
-{
-    bool is_of_audit = finding->checker == CHECK_STORE && check_finding_operand(finding, "step");
-    return is_of_audit && check_signature_matches("expect:*members agree on their keys*", pattern);
-}
-
-enum check_match check_finding_matches(const struct check_finding *finding, const char *pattern)
+bool check_finding_matches(const struct check_finding *finding, const char *pattern)
 {
     char text[PLACED_TEXT_BYTES];
     struct check_finding anchored = with_anchor(finding, text);
-    if (matches_current(&anchored, pattern) || matches_current(finding, pattern)) {
-        return CHECK_MATCH_CURRENT;
-    }
-    if (matches_wider_name(finding, pattern) || matches_former_expectation(finding, pattern)) {
-        return CHECK_MATCH_RELEASED;
-    }
-    struct check_violation released = {.judge = finding->checker};
-    if (finding->released || !finding->rule) {
-        (void)snprintf(released.sentence, sizeof released.sentence, "%s",
-                       finding->released ? finding->released : finding->detail);
-    } else {
-        struct check_finding bare = *finding;
-        bare.bug = (struct check_bug){0};
-        check_finding_render(&bare, &released);
-    }
-    return check_prose_matches(&released, pattern) ? CHECK_MATCH_RELEASED : CHECK_MATCH_NONE;
+    return matches_as_placed(&anchored, pattern) || matches_as_placed(finding, pattern);
 }
 
-enum check_match check_known_matches(const struct check_known *known, size_t slot,
+bool check_known_matches(const struct check_known *known, size_t slot,
                                      const struct check_finding *finding)
 {
     if (known->scopes && known->scopes[slot].cause) {
         const char *cause = check_finding_cause_name(finding);
         if (strcmp(known->scopes[slot].cause, cause ? cause : "") != 0) {
-            return CHECK_MATCH_NONE;
+            return false;
         }
 
         /* A breach that only preceded the finding says nothing about it, so the entry must name the symptom too. */
         if (check_finding_cause_is_doubtful(finding) && !check_pattern_has_text(known->patterns[slot])) {
-            return CHECK_MATCH_NONE;
+            return false;
         }
     }
 
     if (finding->bug.id && strcmp(known->patterns[slot], CHECK_KNOWN_SHIPPED) == 0) {
-        return CHECK_MATCH_CURRENT;
+        return true;
     }
     return check_finding_matches(finding, known->patterns[slot]);
 }
 
-enum check_match check_known_accepts(const struct check_known *known, const struct check_finding *finding,
-                                     const struct check_subject *subject)
+bool check_known_accepts(const struct check_known *known, const struct check_finding *finding,
+                         const struct check_subject *subject)
 {
-    enum check_match best = CHECK_MATCH_NONE;
     for (size_t slot = 0; known && slot < known->count; slot++) {
-        if (!check_known_covers(known, slot, subject)) {
-            continue;
-        }
-        enum check_match match = check_known_matches(known, slot, finding);
-        if (match > best) {
-            best = match;
+        if (check_known_covers(known, slot, subject) && check_known_matches(known, slot, finding)) {
+            return true;
         }
     }
-    return best;
+    return false;
 }
 
 uint64_t check_consequences(enum check_judge checker)

@@ -28,7 +28,7 @@ enum { CHECK_SIGNATURE_MAX = 256 };
 void check_finding_signature(const struct check_finding *finding, char out[CHECK_SIGNATURE_MAX]);
 /* Replaces each number with N, and optionally each quoted string with S. */
 void check_generalize(char *text, bool hides_strings);
-/* The signature that version 0.4.0 gave a sentence; see finding/prose.h. */
+/* The signature of a finding that has only a sentence; see finding/prose.h. */
 void check_signature(enum check_judge checker, const char *sentence, char out[CHECK_SIGNATURE_MAX]);
 
 /* Where an entry applies. Each is a pattern, or NULL for anywhere. */
@@ -54,17 +54,13 @@ bool check_signature_matches(const char *pattern, const char *signature);
 bool check_pattern_has_text(const char *pattern);
 bool check_known_covers(const struct check_known *known, size_t slot, const struct check_subject *subject);
 
-enum check_match {
-    CHECK_MATCH_NONE,
-    CHECK_MATCH_RELEASED, /* Only by the signature of an earlier release, which other failures may share. */
-    CHECK_MATCH_CURRENT
-};
-enum check_match check_finding_matches(const struct check_finding *finding, const char *pattern);
+/* The pattern may name an assertion by its anchor or by its line. */
+bool check_finding_matches(const struct check_finding *finding, const char *pattern);
 /* Whether one entry accepts the finding, wherever that has happened. */
-enum check_match check_known_matches(const struct check_known *known, size_t slot,
+bool check_known_matches(const struct check_known *known, size_t slot,
                                      const struct check_finding *finding);
-/* The best match among the entries that cover the subject. `known` may be NULL. */
-enum check_match check_known_accepts(const struct check_known *known, const struct check_finding *finding,
+/* Whether an entry that covers the subject accepts the finding. `known` may be NULL. */
+bool check_known_accepts(const struct check_known *known, const struct check_finding *finding,
                                      const struct check_subject *subject);
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);

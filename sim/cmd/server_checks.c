@@ -157,7 +157,7 @@ static bool has_known_finding(const struct suite *suite, const struct script_sce
     const struct sim_target *target = suite->plan->target;
     const struct check_subject subject = {check->name, check->file, target->name};
     return suite->is_first_boot && outcome->verdict == SCRIPT_VIOLATED && outcome->finding &&
-           check_known_accepts(target->checks.known, outcome->finding, &subject) != CHECK_MATCH_NONE;
+           check_known_accepts(target->checks.known, outcome->finding, &subject);
 }
 
 /* Runs the seed twice. Prints a line unless the check holds. */

@@ -53,20 +53,6 @@ static void print_known_findings(const struct campaign_tally *tally)
     }
 }
 
-static void warn_of_loose_entries(const struct campaign_tally *tally)
-{
-    const char *heading =
-        "faultline test: warning: an entry of --known, such as one with masked digits, may accept other "
-        "tests too.\nReplace it with those of these exact signatures that you accept:\n";
-    for (size_t slot = 0; slot < tally->finding_count; slot++) {
-        const struct campaign_finding *finding = &tally->findings[slot];
-        if (finding->is_known_loosely && !test_finding_is_remainder(finding)) {
-            fprintf(stderr, "%s  %s\n", heading, finding->signature);
-            heading = "";
-        }
-    }
-}
-
 static void print_if_unchanged(const struct test *test)
 {
     if (test->is_failed_build) {
@@ -230,7 +216,6 @@ void test_report(struct run *run, const struct campaign *campaign)
     } else if (!violation) {
         print_without_failure(&report, campaign);
     }
-    warn_of_loose_entries(tally);
     /* These qualify a pass. */
     if (!violation || run->printer.volume == CAMPAIGN_LOUD) {
         campaign_limits_print(stderr, tally, 1);

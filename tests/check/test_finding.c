@@ -43,9 +43,9 @@ Test(check_finding, a_signature_accepts_no_message_that_differs_anywhere)
             struct check_finding *other = crash(before, "; note: an entry was lost ", after);
             char signature[CHECK_SIGNATURE_MAX];
             check_finding_signature(accepted, signature);
-            cr_assert_eq(check_finding_matches(again, signature), CHECK_MATCH_CURRENT, "%s", signature);
-            cr_assert_eq(check_finding_matches(other, signature), CHECK_MATCH_NONE, "%s", signature);
-            cr_assert_eq(check_finding_matches(again, "assertion: *timed out*"), CHECK_MATCH_CURRENT);
+            cr_assert(check_finding_matches(again, signature), "%s", signature);
+            cr_assert_not(check_finding_matches(other, signature), "%s", signature);
+            cr_assert(check_finding_matches(again, "assertion: *timed out*"));
             check_finding_free(accepted);
             check_finding_free(again);
             check_finding_free(other);
@@ -78,9 +78,9 @@ Test(check_finding, a_message_of_the_server_is_no_known_bug)
     const struct check_known known = {.patterns = (char *[]){shipped}, .count = 1};
     const struct check_subject subject = {0};
     struct check_finding *finding = crash(0, "panic; note: known bug #7: A title (fixed in 1.2)", 0);
-    cr_expect_eq(check_known_accepts(&known, finding, &subject), CHECK_MATCH_NONE);
+    cr_expect_not(check_known_accepts(&known, finding, &subject));
     finding->bug.id = "#7";
-    cr_expect_eq(check_known_accepts(&known, finding, &subject), CHECK_MATCH_CURRENT);
+    cr_expect(check_known_accepts(&known, finding, &subject));
     check_finding_free(finding);
 }
 

@@ -62,8 +62,6 @@ for key in null null2 abort handled; do
     grep '^  .scenario: .*] assertion: ' out >>signatures
 done
 [ "$(sort -u signatures | wc -l)" = 4 ] || fail "expected four signatures: $(cat signatures)"
-echo 'assertion: mN exited unexpectedly: signal 11' >released.txt
-on_kv 0 '1 known' 'cli:get("null")' --known released.txt
 
 on_kv 1 'after: ERROR key ' 'cli:get("exit")'
 gives 1 '' replay case.lua --seed 1 --server d.lua --md

@@ -25,18 +25,24 @@ for kind in expect assertion exit; do
     done
 done
 
-test_case "the cut signatures of 0.4.0 still match, with a warning"
-cat >known <<END
-expect: messages.lua:4: expected false: after recovery
-expect: sdk.sh:1: expected N to keep its assertion: after recovery
-expect: sdk.sh:1: expected N to keep its assertion: $(printf %.200s "$long")
-assertion: N exited unexpectedly: exit status N after: {"level":"fatal","msg":"$(printf %.176s "$long")
+test_case "a line that ends early accepts no longer message, and the run prints its replacement"
+kind=expect
+echo 'expect: messages.lua:4: expected false: slow start' >known
+with_message "slow start" 0 ' 1 known' --known known
+with_message "slow start; and a write was lost" 1 'line 1: expect: .*slow start$' --known known
+sed -n '/^new findings/{n;p;}' out >known
+with_message "slow start; and a write was lost" 0 ' 1 known' --known known
+
+test_case "the line for one crash accepts no graver one with the same last words"
+cat >worker.lua <<'END'
+scenario "worker" { run = function(c)
+  c:app { "sh", "-c", ("echo '%s' >&2; echo 'shutting down' >&2; exit 1"):format(param("before", "")) }
+  sleep(2*s)
+end }
 END
-warning="accepted by an earlier release's signature"
-for kind in expect assertion; do
-    with_message "after recovery; cache is warm" 0 "$warning" --known known
-done
-for kind in assertion exit; do
-    with_message "$long" 0 "$warning" --known known
-done
+set -- run worker.lua --program sh --seed 1
+gives 1 '^new findings' "$@" -v
+sed -n '/^new findings/{n;p;}' out >known
+gives 0 ' 1 known' "$@" --known known
+gives 1 '^new findings' "$@" --known known --param 'before=FATAL: checksum mismatch in the ledger'
 finish

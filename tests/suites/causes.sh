@@ -44,12 +44,11 @@ echo "$known TestQuorum/members=3 failed" >../known.txt
 gives 1 '^TestQuorum/members=7 fails' test --seeds 2 --known ../known.txt -- ./suite.test -test.run Quorum
 lacks 'members=3 fails\|warning'
 
-test_case "masked digits still match, with a warning that has the exact signatures"
+test_case "masked digits match no test"
 printf '%s\n' "$known TestQuorum/members=N failed" "$known TestOldPanic failed" >../known.txt
-gives 0 'warning: .*masked digits' test --seeds 2 --known ../known.txt -- ./suite.test -test.run Quorum
-sed -n 's/^  assertion/assertion/p' out >../exact.txt
-gives 0 'A known failure' test --seeds 2 --known ../exact.txt -- ./suite.test -test.run Quorum
-lacks warning
+gives 1 '^TestQuorum/members=3 fails' test --seeds 2 --known ../known.txt -- ./suite.test -test.run Quorum
+printf '%s\n' "$known TestQuorum/members=* failed" "$known TestOldPanic failed" >../known.txt
+gives 0 'A known failure' test --seeds 2 --known ../known.txt -- ./suite.test -test.run Quorum
 
 test_case "a known failure hides neither log.Fatal nor the tests after its panic"
 for tests in 'Quorum|Fatal' 'OldPanic|Open'; do

@@ -16,7 +16,7 @@ struct check_anchor {
 void check_finding_anchor(struct check_finding *finding, const char *file, uint32_t line, uint64_t hash);
 /* Returns false if the finding has none. */
 bool check_finding_get_anchor(const struct check_finding *finding, struct check_anchor *out);
-/* The signature with the line's number instead, as releases up to 0.9.0 printed it. */
+/* The signature with the line's number instead. */
 void check_finding_line_signature(const struct check_finding *finding, char out[CHECK_SIGNATURE_MAX]);
 
 #endif

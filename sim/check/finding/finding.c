@@ -93,7 +93,6 @@ struct check_finding *check_finding_copy(const struct check_finding *finding)
     copy->message = copy_text(copy, finding->message);
     copy->frame = copy_text(copy, finding->frame);
     copy->detail = copy_text(copy, finding->detail);
-    copy->released = copy_text(copy, finding->released);
     copy->is_hang = finding->is_hang;
     copy->bug.id = copy_text(copy, finding->bug.id);
     copy->bug.title = copy_text(copy, finding->bug.title);
@@ -205,7 +204,6 @@ void check_finding_hide_environment(struct check_finding *finding)
 {
     hide_environment(finding, &finding->message);
     hide_environment(finding, &finding->detail);
-    hide_environment(finding, &finding->released);
     for (uint32_t slot = 0; slot < finding->note_count; slot++) {
         hide_environment(finding, &finding->notes[slot]);
     }

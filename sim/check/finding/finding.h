@@ -79,7 +79,6 @@ struct check_finding {
     const char *message;  /* The system's or the scenario's own words. They are part of the signature. */
     const char *frame;    /* Of a crash. */
     const char *detail;   /* Includes the punctuation that joins it to what precedes it. */
-    const char *released; /* The sentence of version 0.4.0, if its signatures differ from those of today's. */
     bool is_hang;         /* Something failed to finish, so a report shows the servers' stacks. */
     struct check_bug bug;
     struct check_operand *operands; /* A name occurs once, except "keys", which lists those of an anomaly. */

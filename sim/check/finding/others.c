@@ -30,15 +30,6 @@ const char *check_finding_test_in_message(const struct check_finding *finding)
 void check_finding_name_test(struct check_finding *finding, struct base_bytes name)
 {
     check_finding_bytes(finding, "test", CHECK_OPERAND_TEXT, name);
-
-    /* Version 0.8.0 named a subtest of Go by its top test, and its --known files must still match. */
-    const char *test = check_finding_test(finding);
-    const char *place = strstr(finding->message, test);
-    if (place && strchr(test, '/') && finding->subject) {
-        int size = (int)(place - finding->message) + (int)strcspn(test, "/");
-        finding->released = check_finding_text(finding, "%s" CHECK_CRASH_MESSAGE "%.*s%s", finding->subject,
-                                               size, finding->message, place + strlen(test));
-    }
 }
 
 void check_finding_set_others(struct check_finding *finding, struct check_finding *const *tests,

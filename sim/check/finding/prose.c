@@ -85,57 +85,6 @@ void check_signature(enum check_judge checker, const char *sentence, char out[CH
     (void)append(out, size, CHECK_SIGNATURE_MAX, frame);
 }
 
-/* Version 0.2.0 described a crash by its exit alone, and its known-findings files must keep their meaning. */
-static void signature_of_0_2(const struct check_violation *violation, char out[CHECK_SIGNATURE_MAX])
-{
-    char text[sizeof violation->sentence];
-    (void)snprintf(text, sizeof text, "%s", violation->sentence);
-    char *message = violation->judge == CHECK_ASSERTION ? strstr(text, CHECK_CRASH_MESSAGE) : NULL;
-    const char *note = message ? strstr(message, CHECK_CRASH_EXIT) : NULL;
-    if (note) {
-        note += strlen(CHECK_CRASH_EXIT);
-        memmove(message + strlen(CHECK_CRASH_MESSAGE), note, strlen(note) + 1);
-    } else if (message) {
-        cut_at(message, CHECK_CRASH_FRAME);
-    }
-    check_signature(violation->judge, text, out);
-}
-
-/* Version 0.3.0 described a signal by its frame alone, and took a panic's frame from the handler that raised it
- * again. For an exit status, it agreed with 0.2.0. */
-static void signature_of_0_3(const struct check_violation *violation, char out[CHECK_SIGNATURE_MAX])
-{
-    char text[sizeof violation->sentence];
-    const char *sentence = violation->sentence;
-    const char *message = violation->judge == CHECK_ASSERTION ? strstr(sentence, CHECK_CRASH_MESSAGE) : NULL;
-    const char *handler = message ? strstr(message, CHECK_CRASH_HANDLER) : NULL;
-    const char *frame = message ? strstr(message, CHECK_CRASH_FRAME) : NULL;
-    const char *note = message ? strstr(message, CHECK_CRASH_EXIT) : NULL;
-    const char *error = note ? strstr(message, CHECK_CRASH_AFTER) : NULL;
-    (void)snprintf(text, sizeof text, "%s", sentence);
-    if (handler && frame) {
-        handler += strlen(CHECK_CRASH_HANDLER);
-        (void)snprintf(text + (frame - sentence), sizeof text - (size_t)(frame - sentence),
-                       CHECK_CRASH_FRAME "%.*s]", (int)strcspn(handler, ";"), handler);
-    } else if (error && error < note && strncmp(message + strlen(CHECK_CRASH_MESSAGE), "signal ", 7) == 0) {
-        const char *rest = frame && frame > error && frame < note ? frame : note;
-        memcpy(text + (error - sentence), rest, strlen(rest) + 1);
-    }
-    check_signature(violation->judge, text, out);
-}
-
-bool check_prose_matches(const struct check_violation *violation, const char *pattern)
-{
-    char of_0_2[CHECK_SIGNATURE_MAX];
-    char of_0_3[CHECK_SIGNATURE_MAX];
-    char of_0_4[CHECK_SIGNATURE_MAX];
-    signature_of_0_2(violation, of_0_2);
-    signature_of_0_3(violation, of_0_3);
-    check_signature(violation->judge, violation->sentence, of_0_4);
-    return check_signature_matches(pattern, of_0_2) || check_signature_matches(pattern, of_0_3) ||
-           check_signature_matches(pattern, of_0_4);
-}
-
 /* --- stored violations --- */
 
 /* "ID: TITLE (FIX)", or only the id if the sentence had no room for more. */

@@ -1,5 +1,5 @@
 /* Reads findings back from their sentences. This is the only module that may, and it serves three kinds of text:
- * results files and --known files from before version 0.5.0, violations from check_violate, and a user's own words.
+ * results files from before version 0.5.0, violations from check_violate, and a user's own words.
  *
  * Those files exist, so the parsers must not change. New code builds a struct check_finding instead. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -15,9 +15,6 @@
 #define CHECK_INPUT_ERROR "input error: "
 /* In a detail, before a container's own words. Such a detail comes before the likely cause, which is only inferred. */
 #define CHECK_LAST_OUTPUT "; its last output: "
-
-/* Whether the pattern matches the signature that version 0.2.0, 0.3.0 or 0.4.0 gave this violation. */
-bool check_prose_matches(const struct check_violation *violation, const char *pattern);
 
 /* A finding without a rule, which renders as this violation. It has the catalogue's note as its `bug`. */
 struct check_finding *check_prose_finding(const struct check_violation *violation);

@@ -44,7 +44,7 @@ static void set_other_bugs(struct check_finding *finding, const char *ids)
 static int matches(lua_State *lua)
 {
     const struct check_finding *finding = lua_touserdata(lua, lua_upvalueindex(1));
-    lua_pushboolean(lua, check_finding_matches(finding, luaL_checkstring(lua, 1)) != CHECK_MATCH_NONE);
+    lua_pushboolean(lua, check_finding_matches(finding, luaL_checkstring(lua, 1)));
     return 1;
 }
 

@@ -18,7 +18,6 @@ struct insertion {
 };
 
 struct insertions {
-    const char *watcher;
     struct insertion *items;
     uint32_t count, capacity;
 };
@@ -48,7 +47,7 @@ static void watch_conjuncts(struct insertions *insertions, const struct script_n
     for (size_t slot = 0; slot < operands->count; slot++) {
         const struct script_node *operand = operands->items[slot];
         if (script_node_contains(node, operand) && script_operand_kind_of(operand) == SCRIPT_OPERAND_VALUE) {
-            (void)snprintf(text, sizeof text, "%.32s(%u, ", insertions->watcher, (unsigned)operand->start);
+            (void)snprintf(text, sizeof text, "%.32s(%u, ", SCRIPT_WATCHER, (unsigned)operand->start);
             insert(insertions, operand->start, true, text);
             insert(insertions, operand->end, false, ")");
             is_watched = true;
@@ -56,7 +55,7 @@ static void watch_conjuncts(struct insertions *insertions, const struct script_n
     }
 
     if (!is_watched) {
-        (void)snprintf(text, sizeof text, " %.32s(%u, true) and ", insertions->watcher,
+        (void)snprintf(text, sizeof text, " %.32s(%u, true) and ", SCRIPT_WATCHER,
                        (unsigned)node->start);
         insert(insertions, node->start, false, text);
     }
@@ -112,12 +111,12 @@ static void copy(struct base_buffer *out, const void *data, size_t size)
     memcpy(base_buffer_extend(out, size), data, size);
 }
 
-static bool instrument(const struct script_tree *tree, size_t from, const char *watcher, bool with_spies,
-                       const struct script_insertions *more, struct base_buffer *out)
+bool script_instrument_with(const struct script_tree *tree, size_t from, const struct script_insertions *more,
+                            struct base_buffer *out)
 {
-    struct insertions insertions = {.watcher = watcher};
+    struct insertions insertions = {0};
     for (const struct script_node *node = tree->root; node; node = script_node_after(node, tree->root)) {
-        if (script_node_is(node, SCRIPT_NODE_NAME, watcher)) {
+        if (script_node_is(node, SCRIPT_NODE_NAME, SCRIPT_WATCHER)) {
             free(insertions.items);
             return false;
         }
@@ -125,9 +124,7 @@ static bool instrument(const struct script_tree *tree, size_t from, const char *
             watch_call(&insertions, node);
         }
     }
-    if (with_spies) {
-        script_spies_place(tree, insert, &insertions);
-    }
+    script_spies_place(tree, insert, &insertions);
     if (more) {
         more->place(more->own, insert, &insertions);
     }
@@ -148,10 +145,4 @@ static bool instrument(const struct script_tree *tree, size_t from, const char *
     copy(out, tree->text.data + from, tree->text.size - from);
     free(insertions.items);
     return true;
-}
-
-bool script_instrument_with(const struct script_tree *tree, size_t from, const struct script_insertions *more,
-                            struct base_buffer *out)
-{
-    return instrument(tree, from, SCRIPT_WATCHER, true, more, out);
 }

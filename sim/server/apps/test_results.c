@@ -30,8 +30,6 @@ void server_test_results_release(struct server_test_results *results)
 {
     server_runner_log_release(&results->log);
     server_runner_log_release(&results->unidentified);
-    free(results->last_report);
-    free(results->reports);
     server_arguments_release(&results->suspects);
     *results = (struct server_test_results){0};
 }
@@ -104,23 +102,6 @@ void server_test_results_see_execution(struct server_node *node, const struct li
     }
 }
 
-/* unittest prints each traceback after its test's name, so the next name ends it. */
-static void follow_reports(struct server_test_results *results, const char *line, uint64_t now_ns)
-{
-    if (!results->last_report) {
-        results->last_report = sim_allocate(sizeof *results->last_report);
-    }
-    if (results->log.runner == SERVER_RUNNER_UNITTEST &&
-        results->log.failed.count > results->report_count + 1) {
-        results->reports =
-            sim_resize(results->reports, (results->report_count + 1) * sizeof *results->reports);
-        results->reports[results->report_count++] = *results->last_report;
-    }
-    if (line[0] != '\0') {
-        server_crash_see(results->last_report, line, now_ns);
-    }
-}
-
 void server_test_results_see_line(struct server_node *node, const char *line)
 {
     note_printed_refusals(node, line);
@@ -138,7 +119,6 @@ void server_test_results_see_line(struct server_node *node, const char *line)
         results->unidentified.reads_any = true;
         is_of_failure |= server_runner_log_see_line(&results->unidentified, line);
     }
-    follow_reports(results, line, node->world->now_ns);
     if (is_of_failure) {
         node->crash = (struct server_crash){0}; /* A report before this line was that test's. */
     }
@@ -279,67 +259,6 @@ static struct check_finding *finding_of_test(const struct server_exit *exit, con
     return finding;
 }
 
-/* Version 0.9.0 read no names of these runners, and gave a failure the signature of its report or last line. Returns that
- * finding of the test in this slot, or NULL if the output does not tell it from those of the other tests. */
-static struct check_finding *released_finding(const struct server_exit *exit, uint32_t slot)
-{
-    const struct server_test_results *results = &exit->node->tests;
-    enum server_runner runner = results->log.runner;
-    bool was_unnamed =
-        runner == SERVER_RUNNER_UNITTEST || runner == SERVER_RUNNER_NODE || runner == SERVER_RUNNER_RUST;
-    if (!was_unnamed || exit->signal != 0 || results->report_count + 1 != results->log.failed.count) {
-        return NULL;
-    }
-
-    struct server_crash report =
-        slot < results->report_count ? results->reports[slot] : *results->last_report;
-    struct server_exit own = *exit;
-    own.crash = &report;
-    server_exit_take_status(&own, exit->node->last_line);
-    server_exit_take_crash(&own);
-    return server_exit_finding(&own);
-}
-
-/* An entry of 0.9.0 accepts one test for each signature, so that it cannot hide a second test that fails in the same way. */
-static bool is_accepted_as_released(const struct server_exit *exit, uint32_t slot,
-                                    struct server_arguments *used)
-{
-    struct check_finding *finding = released_finding(exit, slot);
-    bool is_accepted = finding && check_would_accept(exit->node->world->check, finding);
-    if (is_accepted) {
-        char signature[CHECK_SIGNATURE_MAX];
-        check_finding_signature(finding, signature);
-        is_accepted = !has_name(used, base_bytes_of(signature));
-        server_arguments_add(used, "%s", signature);
-    }
-    check_finding_free(finding);
-    return is_accepted;
-}
-
-/* Fills `tests` with the findings of the failed tests, without those that only an entry of 0.9.0 accepts. */
-static uint32_t list_failures(const struct server_exit *exit, struct check_finding **tests)
-{
-    const struct server_arguments *names = &exit->node->tests.log.failed;
-    struct check *check = exit->node->world->check;
-    struct server_arguments used = {0};
-    uint32_t count = 0;
-    for (uint32_t slot = 0; slot < names->count; slot++) {
-        struct check_finding *finding = finding_of_test(exit, names->items[slot]);
-        if (check_would_accept(check, finding) || !is_accepted_as_released(exit, slot, &used)) {
-            tests[count++] = finding;
-            continue;
-        }
-
-        char signature[CHECK_SIGNATURE_MAX];
-        check_finding_signature(finding, signature);
-        check_limit(check, CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "an entry of --known names no test; to accept only this one, write %s", signature);
-        check_finding_free(finding);
-    }
-    server_arguments_release(&used);
-    return count;
-}
-
 /* The checker keeps the first finding that is not known, so each one names the other failed tests. */
 bool server_test_results_report(const struct server_exit *exit)
 {
@@ -350,16 +269,16 @@ bool server_test_results_report(const struct server_exit *exit)
     }
 
     struct check_finding **tests = sim_allocate(names->count * sizeof(struct check_finding *));
-    uint32_t count = list_failures(exit, tests);
+    uint32_t count = names->count;
+    for (uint32_t i = 0; i < count; i++) {
+        tests[i] = finding_of_test(exit, names->items[i]);
+    }
 
     if (has_crashed_beside_tests(exit)) {
         struct check_finding *crash = server_exit_finding(exit);
         check_finding_number(crash, "runner", CHECK_OPERAND_NUMBER, exit->node->tests.log.runner);
         check_finding_set_others(crash, tests, count);
         check_report(check, crash);
-    }
-    if (count == 0 && !check_first(check)) {
-        check_report(check, released_finding(exit, 0));
     }
     for (uint32_t i = 0; i < count && !check_first(check); i++) {
         struct check_finding *finding = check_finding_copy(tests[i]);

@@ -14,9 +14,6 @@ struct server_crash;
 struct server_test_results {
     struct server_runner_log log;
     struct server_runner_log unidentified; /* What any grammar finds, for as long as no runner is known. */
-    /* The crash that the output shows at its end, and after each failed test but the last. NULL without output. */
-    struct server_crash *last_report, *reports;
-    uint32_t report_count;
     uint32_t go_runner_count; /* Of the test binaries that a shell has started. */
     int go_runner_pid;        /* Of the last one. */
     bool

@@ -67,9 +67,8 @@ static struct base_bytes telling_line(struct base_bytes text)
 
 static void report_failure(const struct service_command *command, int status, struct base_bytes line)
 {
-    enum { RELEASED_LINE_BYTES = 200 };
     const struct server_node *node = command->node;
-    size_t capacity = 3 * line.size + RELEASED_LINE_BYTES; /* An invalid byte is replaced with three. */
+    size_t capacity = 3 * line.size + 8; /* An invalid byte is replaced with three. */
     char *text = sim_allocate(capacity);
     char rule[40];
     (void)server_printable(line, text, capacity);
@@ -82,9 +81,6 @@ static void report_failure(const struct service_command *command, int status, st
     if (text[0] != '\0') {
         finding->message = check_finding_text(finding, "%s", text);
     }
-    (void)server_printable(line, text, RELEASED_LINE_BYTES);
-    finding->released =
-        check_finding_text(finding, "%s %s%s%s", finding->subject, rule, text[0] ? ": " : "", text);
     free(text);
     check_report(node->world->check, finding);
 }

@@ -342,25 +342,3 @@ const char *server_crash_text(const struct server_crash *crash, const char *exit
                    has_note ? CHECK_CRASH_EXIT : "", has_note ? exit : "");
     return out;
 }
-
-void server_crash_name_error(const struct server_crash *crash, uint64_t now_ns, char *text, size_t size)
-{
-    enum { ERROR_BYTES_MIN = 40 };
-    const struct server_error_line *error = &crash->error;
-    const char *number = sim_after_prefix(text, "exit status ");
-    bool is_signal = !number;
-    number = number ? number : sim_after_prefix(text, "signal ");
-    if (!number || !server_crash_has_error(crash, is_signal, now_ns) || strstr(text, error->text)) {
-        return;
-    }
-    const char *rest = number + strspn(number, "0123456789");
-    bool has_note = strstr(rest, CHECK_CRASH_EXIT) != NULL;
-    char old[1024];
-    (void)snprintf(old, sizeof old, "%s%s", has_note ? "" : CHECK_CRASH_EXIT, has_note ? rest : text);
-    size_t used = (size_t)(rest - text);
-    size_t fixed = used + strlen(CHECK_CRASH_AFTER) + strlen(old) + 1;
-    if (fixed + ERROR_BYTES_MIN <= size) {
-        (void)snprintf(text + used, size - used, CHECK_CRASH_AFTER "%.*s%s", (int)(size - fixed), error->text,
-                       old);
-    }
-}

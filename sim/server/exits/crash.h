@@ -62,8 +62,5 @@ bool server_crash_has_error(const struct server_crash *crash, bool is_signal, ui
  * crash, it writes `exit`. Returns `out`. */
 const char *server_crash_text(const struct server_crash *crash, const char *exit, uint64_t now_ns, char *out,
                               size_t size);
-/* If `text` has only an exit's status or signal and the last line, and a graver line came shortly before, makes
- * that line the message. The former text stays in the note. The result has fewer than `size` bytes. */
-void server_crash_name_error(const struct server_crash *crash, uint64_t now_ns, char *text, size_t size);
 
 #endif

@@ -40,7 +40,6 @@ void server_program_exited(struct server_node *node, struct server_program_evide
     } else {
         struct check_finding *finding = server_exit_finding(&exit);
         finding->subject = check_finding_text(finding, "the client program %s", program->name);
-        finding->released = NULL;
         check_report(node->world->check, finding);
     }
 }

@@ -97,17 +97,6 @@ void server_exit_take_crash(struct server_exit *exit)
     (void)server_crash_text(crash, exit->words.brief, now_ns, exit->text, sizeof exit->text);
 }
 
-/* Version 0.4.0 made its signatures from the summary, and its --known files must still match. */
-static void set_released_sentence(const struct server_exit *exit, struct check_finding *finding)
-{
-    const char *name = exit->node->machine->name;
-    char text[sizeof exit->text];
-    memcpy(text, exit->text, sizeof text);
-    server_crash_name_error(exit->crash, finding->time_ns, text,
-                            sizeof text - strlen(name) - strlen(CHECK_CRASH_MESSAGE));
-    finding->released = check_finding_text(finding, "%s" CHECK_CRASH_MESSAGE "%s", name, text);
-}
-
 /* Returns NULL unless a stack trace says more than the gravest recent line. */
 static const char *message_of_trace(const struct server_exit *exit, uint64_t now_ns)
 {
@@ -176,6 +165,5 @@ struct check_finding *server_exit_finding(const struct server_exit *exit)
     } else {
         check_finding_number(finding, "status", CHECK_OPERAND_NUMBER, exit->status);
     }
-    set_released_sentence(exit, finding);
     return finding;
 }

@@ -34,8 +34,6 @@ static void violate(const struct server_node *node, const json_t *assertion, con
                                            json_number_value(json_object_get(location, "begin_line")));
     finding->rule = check_finding_text(finding, "expected %s %s", name, expected);
     finding->message = check_finding_text(finding, "%s", text_of(assertion, "message"));
-    finding->released =
-        check_finding_text(finding, "%s: %s: %.200s", finding->location, finding->rule, finding->message);
     if (found) {
         finding->detail = check_finding_text(finding, " (found %.150s)", found);
     }

@@ -91,24 +91,17 @@ Test(verdicts_crash, a_panic_that_is_raised_again_has_its_first_frame)
     check_signature(CHECK_ASSERTION, violation.sentence, signature);
     cr_expect_str_eq(signature,
                      "assertion: mN exited unexpectedly: panic: no backend [at server.applySnapshot]");
-    char released[] = "assertion: mN exited unexpectedly: panic: no backend [at schedule.execute.func1]";
-    char other[] = "assertion: mN exited unexpectedly: panic: no backend [at other.run]";
-    cr_expect(check_prose_matches(&violation, released));
-    cr_expect(!check_prose_matches(&violation, other));
 }
 
-Test(verdicts_crash, signature_keeps_the_frame_and_released_entries_still_match)
+Test(verdicts_crash, signature_keeps_the_frame)
 {
     const struct check_violation violation = {
         .judge = CHECK_ASSERTION,
         .sentence = "m2 exited unexpectedly: panic: entry 7 is gone [at log.rs:6]; note: it ended with exit "
                     "status 101 after: note: run with `RUST_BACKTRACE=1`"};
-    char released[] =
-        "assertion: mN exited unexpectedly: exit status N after: note: run with `RUST_BACKTRACE=N`";
     char signature[CHECK_SIGNATURE_MAX];
     check_signature(violation.judge, violation.sentence, signature);
     cr_assert_str_eq(signature, "assertion: mN exited unexpectedly: panic: entry N is gone [at log.rs:6]");
-    cr_assert(check_prose_matches(&violation, released));
 }
 
 Test(verdicts_crash, log_lines_lose_escape_sequences_and_invalid_bytes)
