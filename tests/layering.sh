@@ -18,7 +18,7 @@ set -eu
 cd "$1"
 
 # Only the encoder knows the stored names of evidence.
-if grep -rnE 'stored_name|tall(y->|ies\[[a-z]*\]\.)counts\b' --include='*.c' sim reports |
+if grep -rnE 'stored_name' --include='*.c' sim reports |
     grep -vE '^sim/(check/evidence_names|campaign/evidence)\.c:'; then
     echo "found the stored form of evidence, expected the fields of sim/check/evidence.h"
     exit 1

@@ -118,7 +118,7 @@ step_scenarios() {
     ! is_deep || check failures build-tests/faultline run scenarios/failures --jobs "$jobs" -q
     is_deep || set -- --seeds 250
     check swarm build-tests/faultline run scenarios/swarm --jobs "$jobs" -q "$@"
-    check operators build-tests/faultline run scenarios/swarm/everything.lua --param story=operators \
+    check operators build-tests/faultline run scenarios/swarm/everything.lua --param profile=operators \
         --jobs "$jobs" -q "$@"
 }
 

@@ -737,7 +737,7 @@ bool report_plot_counting(const struct report_experiment *experiment, const stru
         put_curve(&plot, &figure->curves[i]);
     }
     if (has_ours) {
-        report_page_put(&plot, name, plot.kind == REPORT_CDF);
+        report_page_put(&plot, name);
     } else {
         explain(&plot, why);
     }

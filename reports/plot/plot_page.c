@@ -424,7 +424,7 @@ static void put_key_panel(const struct report_drawing *plot, const struct layout
     put_key(plot);
 }
 
-static void put_page(const struct report_drawing *plot, const char *name)
+void report_page_put(const struct report_drawing *plot, const char *name)
 {
     char title[NAME_MAX_BYTES];
     (void)snprintf(title, sizeof title, "%s",
@@ -448,11 +448,4 @@ static void put_page(const struct report_drawing *plot, const char *name)
         put_key_panel(plot, &layout);
     }
     fputs("unset multiplot\nreset\n}\nset output\n", out);
-}
-
-void report_page_put(const struct report_drawing *drawing, const char *name, bool is_cdf)
-{
-    struct report_drawing plot = *drawing;
-    plot.kind = is_cdf ? REPORT_CDF : plot.kind;
-    put_page(&plot, name);
 }

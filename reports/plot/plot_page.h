@@ -45,8 +45,7 @@ struct report_drawing {
     size_t *omitted;   /* What is left out, counted by enum report_omission. */
 };
 
-/* Writes the gnuplot commands that follow the data and draw NAME.svg, .pdf and .png. `is_cdf` overrides the
- * kind, which released callers do not set. */
-void report_page_put(const struct report_drawing *drawing, const char *name, bool is_cdf);
+/* Writes the gnuplot commands that follow the data and draw NAME.svg, .pdf and .png. */
+void report_page_put(const struct report_drawing *drawing, const char *name);
 
 #endif

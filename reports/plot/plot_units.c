@@ -81,20 +81,6 @@ static double largest_value(const struct report_experiment *experiment, const st
     return largest;
 }
 
-/* Before 0.14.0, units of size only labelled an axis, so a released scenario divides its values itself. A second
- * division would leave nothing to see. */
-static bool is_too_small_for_bytes(const struct report_experiment *experiment, const struct report_axis *axis)
-{
-    enum { KIB = 1024 };
-    bool is_large_unit = axis->unit_size > KIB && dimension_of(axis->unit) != DIMENSION_TIME;
-    if (!is_large_unit) {
-        return false;
-    }
-
-    double largest = largest_value(experiment, axis);
-    return largest > 0 && largest < axis->unit_size / KIB;
-}
-
 /* A unit with a decimal prefix, such as "MB/s" or "kops/s", only labels an axis. That is right if the scenario has
  * divided its values, but then they would hardly reach the prefix's factor. */
 static bool exceeds_decimal_prefix(const struct report_experiment *experiment, const struct report_axis *axis)
@@ -145,7 +131,7 @@ static bool set_unit(const struct report_experiment *experiment, struct report_a
     bool counts_samples = sim_starts_with(axis->name, "count of ") || sim_starts_with(axis->name, "rate of ");
     bool is_count_in_bytes =
         counts_samples && axis->unit_size > 1 && dimension_of(axis->unit) != DIMENSION_TIME;
-    if (is_count_in_bytes || (recorded[0] == '\0' && is_too_small_for_bytes(experiment, axis))) {
+    if (is_count_in_bytes) {
         axis->unit_size = 1;
         return false;
     }

@@ -199,7 +199,7 @@ scenario "judges: a client that is out of touch cannot say what it wants no more
 }
 
 -- A forced cluster keeps its id and can have less data than an earlier backup. Found by swarm/everything.lua, seed
--- 90000392 with story=rescue.
+-- 90000392 with profile=disaster_recovery.
 scenario "judges: a backup may know more than whatever was left of its cluster" {
   tags = { "judges" }, seeds = 2,
   -- Forcing the isolated member loses the writes that it missed, and the restore loses the forced cluster's write.
@@ -224,7 +224,7 @@ scenario "judges: a backup may know more than whatever was left of its cluster" 
   end,
 }
 
--- Found by swarm/everything.lua, seed 90000156 with drill=crammed.
+-- Found by swarm/everything.lua, seed 90000156 with sequence=full_disk.
 scenario "judges: a part of what found no room is on the disk all the same" {
   tags = { "judges", "disk" }, seeds = 20, cluster = { members = 3, max_message = 1 }, -- One entry at a time.
   run = function(c)

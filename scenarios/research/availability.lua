@@ -48,8 +48,8 @@ experiment "time without a majority or a leader, by cluster size" (sized {
   source = "the binomial distribution; exact except for election time",
   tags = { "availability" },
   grid = { members = { 1, 3, 5 } },
-  trials = 60,
-  on_server = { grid = { members = { 1, 3 } }, trials = 3 },
+  seeds = 60,
+  on_server = { grid = { members = { 1, 3 } }, seeds = 3 },
   limit = 48*hour,
   cluster = function(p) return { members = p.members, heartbeat = 100*ms, election = E } end,
   run = function(c, p)

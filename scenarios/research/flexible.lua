@@ -28,7 +28,7 @@ experiment "a smaller commit quorum answers sooner" {
   source = SOURCE,
   tags = { "latency" },
   grid = { commit = COMMIT_SIZES },
-  trials = 150,
+  seeds = 150,
   limit = 1000*hour,
   cluster = function(p)
     return { members = MEMBERS, quorums = quorums(p.commit), heartbeat = 2000*s, election = 20000*s }
@@ -68,7 +68,7 @@ experiment "it tolerates more failed followers, and fewer failures with the lead
   source = SOURCE,
   tags = { "availability" },
   grid = { commit = COMMIT_SIZES, leader = { "survives", "fails" } },
-  trials = 5,
+  seeds = 5,
   limit = 1*hour,
   cluster = function(p) return { members = MEMBERS, quorums = quorums(p.commit) } end,
   run = function(c, p)

@@ -13,8 +13,8 @@ experiment "stale reads from a leader's lease, by the drift of its clock" (sized
   source = "Ongaro 2014, section 6.4.1; etcd-io/raft issue 166",
   tags = { "lease", "clock" },
   grid = { drift = { 1, 1.1, 1.25, 1.5, 2 }, read = { "lease", "quorum" } },
-  trials = 200,
-  on_server = { grid = { drift = { 1, 2 }, read = { "quorum" } }, trials = 2 },
+  seeds = 200,
+  on_server = { grid = { drift = { 1, 2 }, read = { "quorum" } }, seeds = 2 },
   checks = { history = false, durability = false }, -- What they would find is counted here.
   tolerance = "exceeded",
   cluster = function(p) return { members = 3, heartbeat = 100*ms, election = E, read = p.read } end,
@@ -63,8 +63,8 @@ experiment "how long a lease outlives its last renewal, by changes of the leader
   source = "etcd's lessor: at a promotion a lease gets its TTL and an election timeout",
   tags = { "lease" },
   grid = { changes = { 0, 1, 2, 3 } },
-  trials = 100,
-  on_server = { grid = { changes = { 0, 2 } }, trials = 3 },
+  seeds = 100,
+  on_server = { grid = { changes = { 0, 2 } }, seeds = 3 },
   cluster = { members = 3, heartbeat = 100*ms, election = E },
   run = function(c, p)
     c:await_healthy { within = 30*s }

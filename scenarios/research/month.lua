@@ -15,8 +15,8 @@ experiment "time without service in a month, by election timeout and loss" (size
   source = "ours",
   tags = { "availability", "election" },
   grid = { timeout = { 0.3, 0.5, 1, 2, 5 }, loss = { 0, 0.1, 0.2, 0.3 } },
-  trials = 20,
-  on_server = { grid = { timeout = { 0.5, 1 }, loss = { 0 } }, trials = 2 },
+  seeds = 20,
+  on_server = { grid = { timeout = { 0.5, 1 }, loss = { 0 } }, seeds = 2 },
   cluster = function(p) return { members = 3, heartbeat = 100*ms, election = p.timeout*s } end,
   network = function(p) return { loss = p.loss } end,
   run = function(c, p)

@@ -153,10 +153,10 @@ experiment "partial connectivity, by election timeout" (sized {
   grid = {
     cut = { "quorum loss", "constrained", "chained" }, raft = { "plain", "modern" }, timeout = { 0.05, 0.5, 5 },
   },
-  trials = 10,
+  seeds = 10,
   on_server = {
     grid = { cut = { "quorum loss", "constrained", "chained" }, raft = { "modern" }, timeout = { 0.5 } },
-    trials = 2,
+    seeds = 2,
   },
   cluster = function(p)
     local is_modern, tick = p.raft == "modern", p.timeout*s / 5

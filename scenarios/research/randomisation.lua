@@ -79,7 +79,7 @@ experiment "time without a leader, by randomisation" (sized {
   source = "Ongaro & Ousterhout, extended version, 2014, figure 16",
   tags = { "election" },
   grid = { spread = { 0, 1, 5, 25, 50, 150 }, vote_resets = { "granted", "asked" } },
-  trials = 1000,
+  seeds = 1000,
   limit = 1*hour,
   cluster = function(p)
     return {

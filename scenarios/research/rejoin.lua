@@ -24,9 +24,9 @@ experiment "a follower comes back, by what it does meanwhile" (sized {
   source = "Ongaro 2014, sections 4.2.3 and 9.6; the number of terms is derived",
   tags = { "election" },
   grid = { prevote = { "off", "on" }, timeouts = { 5, 10, 20, 40 } },
-  trials = 200,
+  seeds = 200,
   on_server = {
-    grid = { prevote = { "off", "on" }, timeouts = { 10, 20 } }, trials = 2,
+    grid = { prevote = { "off", "on" }, timeouts = { 10, 20 } }, seeds = 2,
     differs = function(row)
       return row.near and "TCP connections resume one by one, and the follower goes on campaigning" or nil
     end,

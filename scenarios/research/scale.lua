@@ -16,7 +16,7 @@ experiment "time without a leader, by timeout" (sized {
   source = "Ongaro & Ousterhout, extended version, 2014, figure 16",
   tags = { "election" },
   grid = { timeout = { 12*ms, 25*ms, 50*ms, 100*ms, 150*ms } },
-  trials = 500,
+  seeds = 500,
   cluster = function(p)
     return { members = 5, election = p.timeout, heartbeat = p.timeout / 2, max_inflight = 1,
              pre_vote = false, check_quorum = false, vote_resets = "granted", first_timeout = "full", tick = 100*us }

@@ -13,8 +13,8 @@ experiment "sessions lost in an outage, by its length" (sized {
   source = "Burrows, OSDI 2006: the rule, without its grace period; the figures are ours",
   tags = { "lease", "availability" },
   grid = { outage = { 4, 6, 7, 8, 9, 10, 12, 30 }, reconnect = { 1, 120 } },
-  trials = 200,
-  on_server = { grid = { outage = { 4, 12 }, reconnect = { 1 } }, trials = 3 },
+  seeds = 200,
+  on_server = { grid = { outage = { 4, 12 }, reconnect = { 1 } }, seeds = 3 },
   cluster = { members = 3 },
   run = function(c, p)
     c:await_healthy { within = 30*s }

@@ -31,7 +31,7 @@ end
 local function first_point_of(options)
   local grid = {}
   for axis, values in pairs(options.grid) do grid[axis] = { values[1] } end
-  options.grid, options.trials, options.expect, options.figure = grid, 1, nil, nil
+  options.grid, options.seeds, options.expect, options.figure = grid, 1, nil, nil
   return options
 end
 

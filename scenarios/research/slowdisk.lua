@@ -11,8 +11,8 @@ experiment "how long a write takes with one slow disk, by cluster size" (sized {
   source = "ours",
   tags = { "latency", "disk" },
   grid = { members = { 3, 5, 7 }, slow = { "none", "follower", "leader" } },
-  trials = 20,
-  on_server = { grid = { members = { 3 }, slow = { "none", "follower", "leader" } }, trials = 2 },
+  seeds = 20,
+  on_server = { grid = { members = { 3 }, slow = { "none", "follower", "leader" } }, seeds = 2 },
   cluster = function(p) return { members = p.members } end,
   disk = { sync = usual },
   run = function(c, p)

@@ -11,7 +11,7 @@ local elections = require "elections"
 
 local T = elections.range
 local rounds = elections.rounds
-local trials = offers("processes") and 4 or 100
+local seeds = offers("processes") and 4 or 100
 
 -- Who has all members take part starts them again, which costs five times as much.
 local function rounds_of(size)
@@ -41,7 +41,7 @@ for _, size in ipairs(sizes) do
   local n, f = elections.parse(size)
   for _, l in ipairs(latencies) do
     local p = elections.split_probability(size, l)
-    local slack = 4 * math.sqrt(p * (1 - p) / (trials * rounds_of(size))) -- Four standard errors.
+    local slack = 4 * math.sqrt(p * (1 - p) / (seeds * rounds_of(size))) -- Four standard errors.
     expected[#expected + 1] = {
       where = { size = size, latency = l }, stat = "mean", of = "split", near = p, within = slack / p,
     }
@@ -61,7 +61,7 @@ experiment "split votes, by latency" (sized {
   tags = { "election" },
   grid = { size = sizes, latency = latencies },
   on_server = { grid = { size = { "3/1" }, latency = { 0.1, 0.3 } } },
-  trials = trials,
+  seeds = seeds,
   limit = 1*hour,
   cluster = cluster_of,
   disk = elections.disk,
@@ -94,8 +94,8 @@ experiment "split votes, by the spread of latency below its longest" (sized {
   source = "Ongaro 2014, section 9.2, figure \"splits\": \"about 16 %\"; the other values are derived",
   tags = { "election" },
   grid = { size = { "5/0", "5/1", "5/2", "9/4" }, least = { 0, 0.1, 0.2 } },
-  on_server = { grid = { size = { "5/2" }, least = { 0.1 } }, trials = 3 },
-  trials = trials,
+  on_server = { grid = { size = { "5/2" }, least = { 0.1 } }, seeds = 3 },
+  seeds = seeds,
   limit = 1*hour,
   cluster = cluster_of,
   disk = elections.disk,
@@ -127,7 +127,7 @@ for _, size in ipairs { "3/1", "5/2" } do
   local p = elections.split_probability(size, 0.02)
   of_ticks[#of_ticks + 1] = {
     where = { size = size }, stat = "mean", of = "split", near = p,
-    within = 4 * math.sqrt(p * (1 - p) / (trials * 2 * rounds)) / p,
+    within = 4 * math.sqrt(p * (1 - p) / (seeds * 2 * rounds)) / p,
   }
 end
 
@@ -136,7 +136,7 @@ experiment "split votes, by the number of ticks in the range" (sized {
   tags = { "election" },
   grid = { ticks = { 10, 1000 }, size = { "3/1", "5/2" } },
   on_server = { grid = { ticks = { 10 }, size = { "3/1" } } },
-  trials = trials,
+  seeds = seeds,
   limit = 1*hour,
   cluster = function(p)
     local cluster = cluster_of(p)
@@ -189,9 +189,9 @@ experiment "elections across a wide area" (sized {
   source = "Ongaro 2014, section 9.4, figure \"multi-submission-failures\"",
   tags = { "election" },
   grid = { down = { 0, 1, 2 } },
-  trials = 200,
+  seeds = 200,
   on_server = {
-    grid = { down = { 1 } }, trials = 4,
+    grid = { down = { 1 } }, seeds = 4,
     differs = function(bound) return bound.curve and "etcd has ticks of 30 ms, and checks the quorum" or nil end,
   },
   limit = 1*hour,

@@ -9,9 +9,9 @@ experiment "failing disks, by how many members have one" (sized {
   source = "the classes of Alagappan et al., FAST 2018; the figures are ours",
   tags = { "disk", "availability" },
   grid = { fault = { "rot", "read", "write", "sync" }, disks = { 1, 2 }, lagging = { "no", "yes" } },
-  trials = 50,
+  seeds = 50,
   on_server = {
-    grid = { fault = { "read", "sync" }, disks = { 1, 2 }, lagging = { "no" } }, trials = 2,
+    grid = { fault = { "read", "sync" }, disks = { 1, 2 }, lagging = { "no" } }, seeds = 2,
     cluster = { members = 3, snapshot_entries = 50 },
   },
   tolerance = "exceeded",

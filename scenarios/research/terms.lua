@@ -21,8 +21,8 @@ experiment "requests for leases, by their term" (sized {
   source = "Gray & Cheriton, SOSP 1989: one client, constants of the V system; the values are derived",
   tags = { "lease" },
   grid = { term = { 1, 2, 5, 10, 20, 30 } },
-  trials = 40,
-  on_server = { grid = { term = { 2, 10 } }, trials = 2 },
+  seeds = 40,
+  on_server = { grid = { term = { 2, 10 } }, seeds = 2 },
   -- A lease lasts at least one and a half election timeouts.
   cluster = { members = 3, heartbeat = 100*ms, election = 600*ms },
   run = function(c, p)

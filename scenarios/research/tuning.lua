@@ -11,8 +11,8 @@ experiment "needless elections, by election timeout in round trips" (sized {
   source = "etcd's documentation, tuning: \"at least 10 times the round trip time\"; the figures are ours",
   tags = { "election", "tuning" },
   grid = { trips = { 2, 3, 4, 5, 6, 8, 10, 15, 20 }, jitter = { 0.1, 0.5, 1 }, loss = { 0, 0.05 } },
-  trials = 20,
-  on_server = { grid = { trips = { 5, 10 }, jitter = { 0.5, 1 }, loss = { 0 } }, trials = 2 },
+  seeds = 20,
+  on_server = { grid = { trips = { 5, 10 }, jitter = { 0.5, 1 }, loss = { 0 } }, seeds = 2 },
   limit = 2*hour,
   cluster = function(p)
     return { members = 5, heartbeat = rtt, tick = offers("processes") and rtt or 10*ms, election = p.trips * rtt }

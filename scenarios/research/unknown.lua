@@ -10,9 +10,9 @@ experiment "writes of unknown outcome in a failover, by the client's timeout" (s
   source = "ours",
   tags = { "failures", "client" },
   grid = { timeout = { 0.2, 0.5, 1, 2, 5, 10 }, death = { "process", "machine" } },
-  trials = 50,
+  seeds = 50,
   on_server = {
-    grid = { timeout = { 1, 10 }, death = { "process", "machine" } }, trials = 2,
+    grid = { timeout = { 1, 10 }, death = { "process", "machine" } }, seeds = 2,
     differs = function(row)
       return row.where.death == "machine" and "clients learn of the restart only at TCP's next retransmission" or nil
     end,

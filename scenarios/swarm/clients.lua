@@ -97,10 +97,10 @@ function clients.employ(swarm)
   for _ = 1, swarm.world.watches do
     spawn(follow, swarm, client(swarm))
   end
-  for _ = 1, swarm.world.errands do
+  for _ = 1, swarm.world.api_clients do
     spawn(api_calls.run, swarm, client(swarm))
   end
-  if swarm.world.errands > 0 then api_calls.target_candidates(swarm) end
+  if swarm.world.api_clients > 0 then api_calls.target_candidates(swarm) end
 end
 
 return clients

@@ -189,7 +189,7 @@ return function(product)
       local swarm = faults.begin(c, {
         cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = network, fault_scale = E,
         kinds = chosen, has_pinned_faults = true, points = product.points,
-        ambushes = #chosen > 0 and param("triggered", random(2) == 1),
+        triggered = #chosen > 0 and param("triggered", random(2) == 1),
       }, {})
       swarm.project = project
       product.start_workloads(swarm)

@@ -228,7 +228,7 @@ local function run_random_faults(swarm, has_few)
   local c, world = swarm.c, swarm.world
   local can_chain = #c > 1 and not (are_pinned or offers("native"))
   if param("chains", can_chain and random(3) == 1) then spawn(chains.run, swarm, CHAIN_POINTS) end
-  if world.ambushes and #world.kinds > 0 and not offers("native") then
+  if world.triggered and #world.kinds > 0 and not offers("native") then
     rare_points.arm(swarm, RARE_POINTS, faults.tolerated(c, { "crash", "power_off", "stop" }))
   end
   if is_short then return fault_loop(swarm, E, SHORT_DURATION) end
@@ -326,7 +326,7 @@ end
 local function run_after_boot(c)
   world.kinds = subset("faults", list_faults(c), 7, faults.kinds, requested)
   world.has_pinned_faults = are_pinned
-  world.ambushes = evenly("triggered", { false, true })
+  world.triggered = evenly("triggered", { false, true })
   check_effective(#c, {
     membership = (#c < 3 or not offers("change")) and "needs three members and the hook add_member" or nil,
     compact = not offers("compact") and "needs the driver's compact" or nil,

@@ -12,8 +12,9 @@ local profiles = require "profiles.select"
 
 audits.declare()
 sequences.declare()
+profiles.declare()
 local world = worlds.draw()
-local story = profiles.choose(world)
+local profile = profiles.choose(world)
 
 -- A majority of whole disks is left, whatever happens to the others, learners among them.
 local function doomed(c)
@@ -37,15 +38,15 @@ local function rest(swarm, cli)
   end
   audits.await_write(swarm, cli) -- Who was struck in the middle of its bootstrap asks its peers first, a second each.
   if swarm.is_stuck then return end
-  if world.drills and random(2) == 1 then sequences.run_one(swarm, cli) end
-  if world.lull and random(2) == 1 then faults.rest(swarm) else sleep(random(0.1, 2.0)) end
+  if world.sequences and random(2) == 1 then sequences.run_one(swarm, cli) end
+  if world.quiet_periods and random(2) == 1 then faults.rest(swarm) else sleep(random(0.1, 2.0)) end
 end
 
 -- A campaign in which one of these had no part has not tried what it says.
 local armed = { "crash", "power off", "pause", "cut" }
 local checkers = { "store", "history", "durability", "watch", "progress", "expect" }
 if offers("etcd") then table.insert(checkers, 4, "lease") end -- Other cores need not report a leader to serve leases.
-if offers("server") then -- Other targets need not have these faults, or expose what these checkers observe.
+if offers("model") then -- Other targets need not have these faults, or expose what these checkers observe.
   for _, name in ipairs {
     "stop", "timer stall", "disk stall", "disk fault", "bit rot", "slow processor", "clock", "wipe", "loss",
     "duplicate", "reorder", "corrupt", "cut off", "queue full",
@@ -55,10 +56,10 @@ if offers("server") then -- Other targets need not have these faults, or expose 
     "commit", "lock", "bootstrap",
   } do checkers[#checkers + 1] = name end
 end
-local checks = story.checks
+local checks = profile.checks
 if not offers("etcd") then checks = { ["catch-up"] = false } end -- Its bound assumes batching and pipelining.
 -- The client-side variants see some flaws that the others miss, and the reverse, so the seeds take turns.
-if offers("server") and param("client_side", choose_evenly("client_side", { true, false, false })) then
+if offers("model") and param("client_side", choose_evenly("client_side", { true, false, false })) then
   local own = checks or {}
   checks = { client = true }
   for name, is_on in pairs(own) do checks[name] = is_on end
@@ -68,16 +69,16 @@ for _, name in ipairs(checkers) do
 end
 
 scenario "swarm: everything at once, within what is promised" {
-  tags = { "swarm" }, seeds = 1000, limit = story.limit or 10*min,
+  tags = { "swarm" }, seeds = 1000, limit = profile.limit or 10*min,
   -- One subject alone does not come to all.
-  arms = param("story", "drawn") == "drawn" and not world.has_pinned_faults and armed or nil,
-  tolerance = story.tolerance, checks = checks,
+  arms = param("profile", "drawn") == "drawn" and not world.has_pinned_faults and armed or nil,
+  tolerance = profile.tolerance, checks = checks,
   cluster = world.cluster, network = world.network, disk = world.disk, clock = world.clock, cpu = world.cpu,
   run = function(c)
     sequences.count_given(false)
-    profiles.count_given(story)
+    profiles.count_given(profile)
     if not offers("etcd") then audits.announce(c) end
-    if story.run then return story.run(c, world) end
+    if profile.run then return profile.run(c, world) end
     local swarm = faults.begin(c, world, doomed(c))
     local prober = faults.prober(swarm)
     clients.employ(swarm)

@@ -33,7 +33,7 @@ local kinds = {}
 faults.kinds = kinds
 
 local needs_victim = {
-  piece = true, stop = true, isolate = true, hold = true, move = true, stall = true, disk_stall = true, slow = true,
+  compound = true, stop = true, isolate = true, hold = true, move = true, stall = true, disk_stall = true, slow = true,
   skew = true, move_leader = true, defrag = true, late = true, lag = true,
 }
 
@@ -397,7 +397,7 @@ end
 -- Something that a disk does not recover from; only those that the atlas names. All of it
 -- is noticed. The last write that went astray before a crash is not, by anybody: that is
 -- hazards/disk.lua.
-function kinds.ruin(swarm)
+function kinds.disk_failure(swarm)
   local m = #swarm.doomed > 0 and choose(swarm.doomed) or nil
   if not m or not swarm.is_beyond and (swarm.operators > 0 or swarm.is_moving) then return end
   swarm.is_ruined = true
@@ -417,7 +417,7 @@ function kinds.ruin(swarm)
   end
 end
 
-kinds.piece = compound.inject
+kinds.compound = compound.inject
 faults.add_plain("cores")
 
 -- Of a member in the middle of a step these cannot be asked.
@@ -455,7 +455,7 @@ faults.inflict = inflict
 function faults.strike(swarm)
   -- An operator may be at work in a drill, or when all is over.
   if #swarm.world.kinds == 0 or swarm.is_drill or swarm.is_over then return end
-  if swarm.world.ambushes and random(2) == 1 then
+  if swarm.world.triggered and random(2) == 1 then
     triggered.schedule(swarm, function(m) inflict(swarm, m, true) end)
   else
     inflict(swarm, victim(swarm.c))

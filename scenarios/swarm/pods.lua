@@ -192,7 +192,7 @@ return function(product, shared, scenario)
     local swarm = faults.begin(c, {
       cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = scenario.network,
       fault_scale = E, kinds = plan.kinds, has_pinned_faults = true, points = product.points,
-      ambushes = #plan.kinds > 0 and param("triggered", random(2) == 1),
+      triggered = #plan.kinds > 0 and param("triggered", random(2) == 1),
     }, {})
     swarm.project = project
     product.start_workloads(swarm)

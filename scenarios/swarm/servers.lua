@@ -196,7 +196,7 @@ local function draw_activities(c)
     certificate = not (param("features", "tls"):find "tls") and "needs the feature tls" or nil,
   }, requested)
   if not requested then table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds) end
-  world.ambushes = evenly("triggered", { false, #world.kinds > 0 })
+  world.triggered = evenly("triggered", { false, #world.kinds > 0 })
   local chosen = subset("workloads", WORKLOADS, 4, workloads)
   table.move(needs.workloads, 1, #needs.workloads, #chosen + 1, chosen)
   return chosen
@@ -250,7 +250,7 @@ local function run_random_faults(swarm)
     swarm.clients[i] = c:client { timeout = 3*s, reconnect = 1*s }
     spawn(workloads[name], swarm, swarm.clients[i])
   end
-  if world.ambushes then rare_points.arm(swarm, RARE_POINTS, MAINTENANCE) end
+  if world.triggered then rare_points.arm(swarm, RARE_POINTS, MAINTENANCE) end
   swarm.is_drill = has_chains and not param("timed_faults", true)
   fault_loop(swarm, 1*s, is_short and SHORT_DURATION or nil)
   aliases.await_operations(swarm)

@@ -17,7 +17,7 @@
 ---@field has_stable_leader? boolean false if the run turns PreVote or CheckQuorum off
 ---@field vote_rounds? integer of the sequence `interrupted_vote`
 ---@field pace number mean seconds between faults
----@field story string profile name
+---@field profile string
 
 ---The mutable state of a run, created by faults.begin.
 ---@class swarm.state

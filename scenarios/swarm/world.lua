@@ -26,7 +26,7 @@ local function cluster(is_beyond)
   local learners = draw("learners", random(100) <= 20 and random(2) or 0)
   local least = offers("etcd") and 0 or 100*ms -- Heartbeats dominate the cost of an external core.
   local heartbeat = draw("heartbeat", math.max(least, choose { 10, 20, 50, 100, 100, 100, 200 } * ms))
-  local patience = draw("patience", random(5, 15)) -- Election timeout in heartbeats.
+  local patience = draw("election_ticks", random(5, 15)) -- Election timeout in heartbeats.
   local spread = draw("spread", choose { 1, 1, 1, 2 })
   local election = heartbeat * patience
   -- One small message at a time carries less than the clients ask for.
@@ -142,7 +142,7 @@ end
 -- Which of the faults that are done to machines this world has.
 local kinds = {
   crash = 60, power_off = 50, pause = 50, stop = 30, partition = 50, isolate = 40, cut = 40, stall = 30,
-  disk_stall = 30, slow = 30, skew = 20, move_leader = 30, compact = 40, storm = 30, client = 30, ruin = 25,
+  disk_stall = 30, slow = 30, skew = 20, move_leader = 30, compact = 40, storm = 30, client = 30, disk_failure = 25,
   membership = 25, joint = 20, replace = 25, hold = 30, move = 15,
 }
 
@@ -169,13 +169,13 @@ local function background(self)
   self.disk.log_apart = exists("log_apart", 20)
   if exists("defrag", 20) then self.kinds[#self.kinds + 1] = "defrag" end
   if exists("late", 20) then self.kinds[#self.kinds + 1] = "late" end
-  self.errands = draw("errands", math.max(0, random(-1, 2)))
-  self.lull = exists("lull", 50)
-  self.ambushes = exists("ambushes", 50)
-  if exists("piece", 40) then
-    for _ = 1, 1 + #self.kinds // 4 do self.kinds[#self.kinds + 1] = "piece" end
+  self.api_clients = draw("api_clients", math.max(0, random(-1, 2)))
+  self.quiet_periods = exists("quiet_periods", 50)
+  self.triggered = exists("triggered", 50)
+  if exists("compound", 40) then
+    for _ = 1, 1 + #self.kinds // 4 do self.kinds[#self.kinds + 1] = "compound" end
   end
-  self.drills = exists("drills", 50)
+  self.sequences = exists("sequences", 50)
   options.max_learners = draw("max_learners", choose { 1, 2, 4 })
   options.member = mixed(options)
 end
@@ -192,16 +192,17 @@ end
 
 -- One subject for the whole run instead of everything at once (profiles/): what takes a cluster
 -- that is well otherwise, or one of a kind of its own.
-local stories = {
-  "lessons", "lessons", "lessons", "lessons", "lessons", "lessons", "lessons", "lessons", "lessons", "lessons",
-  "lessons", "lessons", "rescue", "rescue", "founding", "founding",
-  "upkeep", "upkeep", "upkeep", "outage", "outage", "full", "full", "long", "long", "odd", "astray",
-  "crowd", "watching", "behind", "hang",
+local profiles = {
+  "sequences", "sequences", "sequences", "sequences", "sequences", "sequences", "sequences", "sequences", "sequences",
+  "sequences", "sequences", "sequences", "disaster_recovery", "disaster_recovery", "bootstrap", "bootstrap",
+  "maintenance", "maintenance", "maintenance", "rolling_outage", "rolling_outage", "quota_alarm", "quota_alarm",
+  "lease_checkpoints", "lease_checkpoints", "corruption_alarm", "misdirected_writes", "mass_expiry", "slow_watchers",
+  "lagging_follower", "stalled_leader_disk",
 }
 
 -- What a core on trial has to offer for it.
 local needs = {
-  move_leader = "transfer", membership = "change", replace = "change", joint = "joint", move = "server",
+  move_leader = "transfer", membership = "change", replace = "change", joint = "joint", move = "model",
 }
 
 -- `is_beyond`: nothing is promised, so nothing need be possible.
@@ -224,10 +225,10 @@ function world.draw(is_beyond)
   self.pace = draw("pace", random(1, 20) / 10) -- Seconds between two faults, about.
   self.cluster.async_storage = exists("async_storage", 30)
   background(self)
-  if offers("server") then thresholds(self.cluster) end
+  if offers("model") then thresholds(self.cluster) end
   local requested = names.requested_faults(faults.kinds)
-  self.story = where("story", requested and 0 or 50, stories, "none")
-  if requested then self.kinds, self.drills, self.has_pinned_faults = requested, false, true end
+  self.profile = where("profile", requested and 0 or 50, profiles, "none")
+  if requested then self.kinds, self.sequences, self.has_pinned_faults = requested, false, true end
   return self
 end
 

@@ -19,19 +19,16 @@ static bool has_room(const struct campaign_tally *tally, const struct check_evid
 
     bool decides_verdict = check_evidence_row(evidence->kind)->if_unused >= CHECK_UNUSED_NOT_JUDGED;
     return decides_verdict ||
-           (tally->count_count < COUNTS_MAX && !campaign_has_enough_unmatched(tally, evidence));
+           (tally->evidence_count < COUNTS_MAX && !campaign_has_enough_unmatched(tally, evidence));
 }
 
-/* `counts` is a released field, and keeps the stored form of `evidence`, slot by slot. */
 void campaign_evidence_add(struct campaign_tally *tally, uint64_t seed, const struct check_limit *stored)
 {
-    for (size_t slot = 0; slot < tally->count_count; slot++) {
-        struct campaign_limit *count = &tally->counts[slot];
-        if (strcmp(count->limit.text, stored->text) == 0) {
-            count->limit.count += stored->count;
-            count->runs++;
-            tally->evidence[slot].sum.count = count->limit.count;
-            tally->evidence[slot].runs = count->runs;
+    for (size_t slot = 0; slot < tally->evidence_count; slot++) {
+        struct campaign_evidence *known = &tally->evidence[slot];
+        if (strcmp(known->name, stored->text) == 0) {
+            known->sum.count += stored->count;
+            known->runs++;
             return;
         }
     }
@@ -43,28 +40,26 @@ void campaign_evidence_add(struct campaign_tally *tally, uint64_t seed, const st
         return;
     }
 
-    assert(!tally->unused); /* The arrays are about to move. */
-    size_t slot = tally->count_count++;
-    tally->counts = campaign_grow(tally->counts, slot, sizeof *tally->counts);
-    tally->counts[slot] = (struct campaign_limit){*stored, 1, seed};
+    assert(!tally->unused); /* The array is about to move. */
+    size_t slot = tally->evidence_count++;
     tally->evidence = campaign_grow(tally->evidence, slot, sizeof *tally->evidence);
-    tally->evidence[slot] = (struct campaign_evidence){evidence, texts, 1, seed};
+    tally->evidence[slot] = (struct campaign_evidence){evidence, texts, 1, seed, campaign_text_copy(stored->text)};
 }
 
 void campaign_evidence_release(struct campaign_tally *tally)
 {
-    for (size_t slot = 0; slot < tally->count_count; slot++) {
+    for (size_t slot = 0; slot < tally->evidence_count; slot++) {
         free(tally->evidence[slot].texts);
+        free(tally->evidence[slot].name);
     }
     free(tally->evidence);
-    free(tally->counts);
 }
 
 static size_t slot_of(const struct campaign_tally *tally, const struct check_evidence *evidence)
 {
     static_assert(offsetof(struct campaign_evidence, sum) == 0, "the cast needs that");
     size_t slot = (size_t)((const struct campaign_evidence *)evidence - tally->evidence);
-    assert(slot < tally->count_count);
+    assert(slot < tally->evidence_count);
     return slot;
 }
 
@@ -73,7 +68,7 @@ void campaign_evidence_set_unused(struct campaign_tally *tally, const struct che
     tally->unused = input;
     tally->unused_input = NULL;
     if (input) {
-        tally->unused_input = tally->counts[slot_of(tally, input)].limit.text;
+        tally->unused_input = tally->evidence[slot_of(tally, input)].name;
     }
 }
 
@@ -85,7 +80,7 @@ bool campaign_evidence_next(const struct campaign_tally *tally, enum check_evide
         slot = slot_of(tally, *at) + 1;
     }
 
-    for (; slot < tally->count_count; slot++) {
+    for (; slot < tally->evidence_count; slot++) {
         if (tally->evidence[slot].sum.kind == kind) {
             *at = &tally->evidence[slot].sum;
             return true;

@@ -11,6 +11,7 @@ struct campaign_evidence {
     char *texts;               /* The memory of its texts. */
     uint64_t runs;
     uint64_t first_seed;
+    char *name; /* As results files store it. */
 };
 
 void campaign_evidence_add(struct campaign_tally *tally, uint64_t seed, const struct check_limit *stored);

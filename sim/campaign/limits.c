@@ -233,7 +233,7 @@ static size_t print_further_findings(FILE *out, const struct campaign_tally *tal
                                      struct campaign_limit *all, size_t count)
 {
     for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
-        for (size_t i = 0; i < tally->count_count; i++) {
+        for (size_t i = 0; i < tally->evidence_count; i++) {
             const struct campaign_evidence *entry = &tally->evidence[i];
             if (entry->sum.kind == CHECK_EVIDENCE_FINDING_NOTE) {
                 fprintf(out, "%s (%" PRIu64 " run%s; first: seed %" PRIu64 ")\n", entry->sum.subject,
@@ -268,7 +268,7 @@ static const char *start_of_note(const struct campaign_tally *tallies, size_t ta
 {
     const char *longest = NULL;
     for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
-        for (size_t i = 0; i < tally->count_count; i++) {
+        for (size_t i = 0; i < tally->evidence_count; i++) {
             const struct check_evidence *sum = &tally->evidence[i].sum;
             bool is_its_start = sum->kind == kind && sim_starts_with(limit->limit.text, sum->subject);
             if (is_its_start && (!longest || strlen(sum->subject) > strlen(longest))) {

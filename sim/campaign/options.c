@@ -38,11 +38,6 @@ static bool is_count_up_to(const char *value, uint64_t most)
     return campaign_text_u64(value, &count) && count > 0 && count <= most;
 }
 
-static bool is_count(const char *value)
-{
-    return is_count_up_to(value, UINT64_MAX);
-}
-
 static bool is_trial_count(const char *value)
 {
     return is_count_up_to(value, TRIALS_MAX);

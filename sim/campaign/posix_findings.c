@@ -32,7 +32,7 @@ void campaign_posix_findings_print(FILE *out, const struct campaign *campaign)
 {
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
         const struct campaign_tally *tally = &campaign->tallies[slot];
-        for (size_t i = 0; i < tally->count_count; i++) {
+        for (size_t i = 0; i < tally->evidence_count; i++) {
             const struct check_evidence *sum = &tally->evidence[i].sum;
             bool is_finding = sum->kind == CHECK_EVIDENCE_POSIX_FINDING;
             bool is_repeated =

@@ -26,7 +26,7 @@ struct campaign_reached *campaign_reached(const struct campaign_tally *tallies, 
     struct campaign_reached *all = NULL;
     size_t found = 0;
     for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
-        for (size_t i = 0; i < tally->count_count; i++) {
+        for (size_t i = 0; i < tally->evidence_count; i++) {
             const struct check_evidence *one = &tally->evidence[i].sum;
             if (is_assertion_or_command(one) || one->kind == CHECK_EVIDENCE_REACHED_HEALTH) {
                 all = campaign_grow(all, found, sizeof *all);
@@ -56,7 +56,7 @@ const char *campaign_reached_warning(const struct campaign_tally *tallies, size_
         if (tally->armed[CHECK_EXPECT] > 0) { /* A scenario has checks of its own. */
             return NULL;
         }
-        for (size_t i = 0; i < tally->count_count; i++) {
+        for (size_t i = 0; i < tally->evidence_count; i++) {
             const struct check_evidence *one = &tally->evidence[i].sum;
             if (is_assertion_or_command(one) && one->count > 0) {
                 return NULL;

@@ -17,7 +17,7 @@ size_t campaign_recoveries_of(const struct campaign_tally *tally,
                               struct campaign_recovery out[CAMPAIGN_RECOVERIES_MAX])
 {
     size_t recovery_count = 0;
-    for (size_t i = 0; i < tally->count_count; i++) {
+    for (size_t i = 0; i < tally->evidence_count; i++) {
         const struct check_evidence *one = &tally->evidence[i].sum;
         if (one->kind != CHECK_EVIDENCE_RECOVERY && one->kind != CHECK_EVIDENCE_RECOVERY_STEP) {
             continue;

@@ -136,7 +136,7 @@ const char *campaign_value_text(const char *metric, const struct campaign_declar
 struct campaign_declaration campaign_declaration_of(const struct campaign_tally *tally, const char *metric)
 {
     struct campaign_declaration declared = {0};
-    for (size_t slot = tally->count_count; slot > 0; slot--) {
+    for (size_t slot = tally->evidence_count; slot > 0; slot--) {
         const struct check_evidence *one = &tally->evidence[slot - 1].sum;
         if (strcmp(one->subject, metric) != 0) {
             continue;

@@ -151,9 +151,6 @@ void cmd_find_words(struct cmd_line *arguments)
     static const char root[] = "scenarios";
     for (uint32_t i = 0; i < arguments->word_count; i++) {
         const char *word = arguments->words[i];
-        if (access(word, F_OK) != 0) { /* Replay lines up to 0.4.0 name their installation's prefix. */
-            word = campaign_portable_path(word);
-        }
         struct stat
             facts; /* A link that leads nowhere is the user's too, and must not become a shipped folder. */
         if (word[0] == '\0' || word[0] == '/' || word[0] == '.' || lstat(word, &facts) == 0) {

@@ -13,13 +13,6 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Earlier releases had these pages, and their names still lead to the subject. */
-static const struct {
-    const char *old_name;
-    const char *name;
-} renamed_pages[] = {{"assertions", "scenarios"}, {"commands", "README"},   {"deployment", "tls-and-users"},
-                     {"servers", "etcd"},         {"systems", "campaigns"}, {"own-cluster", "production"}};
-
 const char *cmd_help_find_page(const char *topic)
 {
     static const char folder[] = "scenarios/manual/";
@@ -30,15 +23,6 @@ const char *cmd_help_find_page(const char *topic)
     }
 
     size_t size = strcspn(page, ".#/");
-    for (size_t i = 0; i < sizeof renamed_pages / sizeof renamed_pages[0]; i++) {
-        const char *old_name = renamed_pages[i].old_name;
-        if (size == strlen(old_name) && strncmp(page, old_name, size) == 0) {
-            page = renamed_pages[i].name;
-            size = strlen(page);
-            break;
-        }
-    }
-
     (void)snprintf(name, sizeof name, "manual/%.*s.md", (int)size, page);
     const char *path = cmd_find_scenarios(name);
     if (access(path, R_OK) != 0) {
@@ -135,33 +119,6 @@ static void print_anchors(const struct cmd_page *page)
     }
 }
 
-struct moved_section {
-    const char *anchor;
-    const char *path; /* The first page that has it, or NULL. */
-};
-
-static void look_for_section(void *context, const char *name, const struct cmd_page *page)
-{
-    struct moved_section *section = context;
-    for (size_t slot = 0; slot < page->count && !section->path; slot++) {
-        char anchor[CMD_ANCHOR_BYTES] = "";
-        if (page->lines[slot].kind == CMD_PAGE_HEADING) {
-            cmd_page_anchor(page->lines[slot].text, anchor);
-        }
-        if (anchor[0] != '\0' && strcmp(anchor, section->anchor) == 0) {
-            section->path = cmd_help_find_page(name);
-        }
-    }
-}
-
-/* A message of an earlier release may name a section that has moved to another page. Returns NULL if none has it. */
-static const char *page_of_moved(const char *anchor)
-{
-    struct moved_section section = {.anchor = anchor};
-    (void)cmd_pages_visit(look_for_section, &section);
-    return section.path;
-}
-
 int cmd_help_print_section(const char *path, const char *anchor)
 {
     struct cmd_page page;
@@ -172,16 +129,9 @@ int cmd_help_print_section(const char *path, const char *anchor)
 
     int status = CMD_HELD;
     size_t heading = find_heading(&page, anchor);
-    const char *other_page = NULL;
-    if (heading == page.count) {
-        other_page = page_of_moved(anchor);
-    }
-
     if (heading < page.count) {
         print_section(&page, heading);
         printf("the whole page: %s\n", path);
-    } else if (other_page) {
-        status = cmd_help_print_section(other_page, anchor);
     } else {
         fprintf(stderr, "faultline help: found #%s, expected a section of %s:\n", anchor, path);
         print_anchors(&page);

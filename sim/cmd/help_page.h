@@ -3,7 +3,7 @@
 #ifndef SIM_CMD_HELP_PAGE_H
 #define SIM_CMD_HELP_PAGE_H
 
-/* Takes a page as messages name it, "verdicts#two-runs-differ", or by its path, as earlier releases did.
+/* Takes a page as messages name it, "verdicts#two-runs-differ", or by its path.
  * Returns its file, or NULL. The result is never freed. */
 const char *cmd_help_find_page(const char *topic);
 /* Prints the section with that anchor, or else the first whose anchor starts so. Returns the exit status. */

@@ -43,12 +43,8 @@ static bool set_member(void *target, const char *value)
         value[0] == 'c' && campaign_text_u64(value + 1, &number) && number >= 1 && number <= SIM_MACHINES_MAX;
     bool is_app =
         value[0] == 'a' && campaign_text_u64(value + 1, &number) && number >= 1 && number <= SIM_APPS_MAX;
-    if (!(is_world || is_member || is_client || is_app) || filter->selection.machine_count + 2 > FILTER_MAX) {
+    if (!(is_world || is_member || is_client || is_app) || filter->selection.machine_count == FILTER_MAX) {
         return false;
-    }
-    /* Earlier releases called the first client c65; accept that name too. */
-    if (is_client && number > SIM_MEMBERS_MAX) {
-        filter->machines[filter->selection.machine_count++] = (uint32_t)number;
     }
     number += is_client ? SIM_MEMBERS_MAX : is_app ? SIM_MACHINES_MAX : 0;
     filter->machines[filter->selection.machine_count++] = (uint32_t)number;

@@ -47,8 +47,6 @@ local GUARANTEES = {
 local LEASE_GRACE_MAX, MIN_TTL_MAX, TTL_FACTOR_MAX = 30, 120, 4
 local FAULTS = { "crash", "power_loss", "clock_jumps", "file_damage", "interrupted_bootstrap", "disk_errors" }
 local DAMAGE = { "disk_error", "bad_data", "lost_data" } -- In the order of enum sim_damage_kind.
--- Drivers that were copied from a release without exits.stop must keep working.
-local USUAL_STOP_STATUSES = { ["nats-server"] = 1 }
 local MEMBERS_MAX = 16
 
 local place_of, at = check.place_of, check.at
@@ -76,8 +74,7 @@ local is_from_service = false -- The programs come from a member's image, which 
 local function missing(key, path)
   if is_from_service then return end
   if shared.is_template.start and key == "programs" and path == driver.programs[1] then key = "start" end
-  local install = driver.install or type(driver.setup) == "string" and driver.setup -- Its older name.
-  local remedy = install and "Set it up with: " .. install
+  local remedy = driver.install and "Set it up with: " .. driver.install
     or 'Install it, or give its path; "./NAME" is relative to the driver'
   error(('%s: cannot find "%s". %s'):format(at(key), path, remedy), 0)
 end
@@ -256,7 +253,7 @@ local function declare_exits()
   local in_client = at("client") .. ".exits"
   local client_exits = check.options(in_client, driver.client and driver.client.exits, { "final" })
   native.set_final_states(final_state(at("exits"), exits.final), final_state(in_client, client_exits.final))
-  local stop = exits.stop or USUAL_STOP_STATUSES[driver.programs[1]:match("[^/]*$")]
+  local stop = exits.stop
   for index, status in pairs(type(stop) == "table" and stop or { stop }) do
     check.that(math.type(index) == "integer" and math.type(status) == "integer" and status >= 0 and status <= 255,
       at("exits") .. ".stop", status, "an exit status from 0 to 255, or a list of them")

@@ -219,7 +219,7 @@ function report.no_list()
     :format(check.at("members"), #shared.members, exchange(shown), has_mark and ", each beside replies.voter" or "")
 end
 
----Released scenarios rely on a stand-in to follow a crash, so a driver of functions must have shown a failover.
+---Scenarios rely on a stand-in to follow a crash, so a driver of functions must have shown a failover.
 ---@return string
 local function conclude_leader()
   if driver.leader or driver.status then return "named by the driver" end

@@ -98,24 +98,6 @@ static int list_claims(lua_State *lua)
     return 1;
 }
 
-/* Whether a string in one of the driver's files begins with the key. A line of comment does not count. */
-static bool names_key(const struct driver_file *file, const char *key)
-{
-    size_t length = strlen(key);
-    for (uint32_t i = 0; i < file->sources.count; i++) {
-        struct base_bytes text = base_buffer_view(&file->sources.items[i].text);
-        bool is_comment = false;
-        for (size_t at = 0; at + length < text.size; at++) {
-            uint8_t byte = text.data[at];
-            is_comment = byte != '\n' && (is_comment || memcmp(text.data + at, "-- ", 3) == 0);
-            if (!is_comment && strchr("\"'[^", byte) && memcmp(text.data + at + 1, key, length) == 0) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 /* native.set_hooks(claims, add_before_start, stop_before_remove, modes as a set) */
 static int set_hooks(lua_State *lua)
 {
@@ -128,9 +110,6 @@ static int set_hooks(lua_State *lua)
     file->hooks.claim_count = file->claims.count;
     file->hooks.adds_before_start = lua_toboolean(lua, 2);
     file->hooks.stops_before_remove = lua_toboolean(lua, 3);
-    bool names_old_key = names_key(file, CHECK_PROBE_KEY) || names_key(file, "faultline/\"") ||
-                         names_key(file, "faultline/'") || names_key(file, "faultline/(");
-    file->hooks.has_slash_in_probe_key = names_old_key && !names_key(file, CHECK_FLAT_PROBE_KEY);
     file->hooks.has_own_copies = lua_toboolean(lua, 5);
     file->hooks.has_sticky_leases = lua_toboolean(lua, 7);
     file->hooks.ttl_factor = luaL_checknumber(lua, 8);

@@ -272,7 +272,7 @@ local function status_number(name, status, field)
   return number
 end
 
----Without evidence, waits and released scenarios get a ready member in the leader's place. Reports never show it.
+---Without evidence, waits and scenarios get a ready member in the leader's place. Reports never show it.
 ---@type fun(scope: driver.scope): integer
 local function infer_leader(scope)
   if evidence then

@@ -58,7 +58,7 @@ local function take_protocols()
   end
 end
 
----Released drivers have leases as functions, without that guarantee.
+---A driver whose leases are functions declares `lease` itself, since it may emulate them.
 ---@return string[]
 local function default_guarantees()
   if not (driver.get or driver.client) then return { "progress" } end
@@ -69,10 +69,10 @@ local function default_guarantees()
   return guarantees
 end
 
----Any other text in `setup` is the older name of `install`.
 local function take_setup_request()
-  local method, target, body = tostring(driver.setup):match("^(%u+) (:%d+/%S*) ?(.*)$")
-  if not method then return end
+  if type(driver.setup) ~= "string" then return end
+  local method, target, body = driver.setup:match("^(%u+) (:%d+/%S*) ?(.*)$")
+  check.that(method, check.at("setup"), driver.setup, 'a function, or a request such as "PUT :8500/tables/kv {}"')
 
   function driver.setup(m)
     local response = http(method, "http://" .. m.name .. target, { body = body })

@@ -165,7 +165,7 @@ function requests.add(driver, name)
   check.that(driver.tls or not driver.client_certificate, check.at("client_certificate"), true, "tls = true beside it")
   if request.has_tls then
     local has_certificate = driver.client_certificate
-    if has_certificate == nil then has_certificate = is_grpc end -- Released drivers with GRPCS rely on it.
+    if has_certificate == nil then has_certificate = is_grpc end
     request.tls = { verify = driver.tls == true, certificate = has_certificate }
   end
   shared.is_template[name] = true

@@ -74,15 +74,6 @@ void script_need(lua_State *lua, enum sim_capability capability)
     }
 }
 
-void script_offer_rename(lua_State *lua, int index)
-{
-    if (lua_type(lua, index) == LUA_TSTRING && strcmp(lua_tostring(lua, index), "server") == 0) {
-        index = lua_absindex(lua, index);
-        (void)lua_pushstring(lua, script_offers[SIM_CAN_MODEL]);
-        lua_replace(lua, index);
-    }
-}
-
 static bool needs_members(const char *class, const char *method)
 {
     static const char *const others[] = {"app",     "compose",  "service", "kill_commands", "exec",

@@ -9,8 +9,6 @@
 
 /* The names that `offers(name)` takes, by enum sim_capability, NULL-terminated. */
 extern const char *const script_offers[];
-/* Replaces the older name of a capability at `index` by the current one. */
-void script_offer_rename(lua_State *lua, int index);
 
 const struct sim_target *script_target(lua_State *lua);
 void script_need(lua_State *lua, enum sim_capability capability);

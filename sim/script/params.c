@@ -15,67 +15,22 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Its address is the registry's key for the declarations, a table by parameter name. */
-static const char declarations;
-
 static char *copy_text(const char *text)
 {
     size_t size = strlen(text) + 1;
     return memcpy(base_alloc(&script_memory, size), text, size);
 }
 
-static void free_param(struct script_param param)
-{
-    free((void *)(uintptr_t)param.name);
-    free((void *)(uintptr_t)param.value);
-}
-
-/* Pushes a field of the parameter's declaration, or nil, and returns its type. */
-static int push_declared(lua_State *lua, const char *name, const char *field)
-{
-    int top = lua_gettop(lua);
-    if (lua_rawgetp(lua, LUA_REGISTRYINDEX, &declarations) != LUA_TTABLE ||
-        lua_getfield(lua, -1, name) != LUA_TTABLE) {
-        lua_pushnil(lua);
-    } else {
-        (void)lua_getfield(lua, -1, field);
-    }
-    lua_replace(lua, top + 1);
-    lua_settop(lua, top + 1);
-    return lua_type(lua, -1);
-}
-
-/* The result lives as long as the declaration. */
-static const char *alias_of(lua_State *lua, const char *name)
-{
-    const char *alias = push_declared(lua, name, "alias") == LUA_TSTRING ? lua_tostring(lua, -1) : name;
-    lua_pop(lua, 1);
-    return alias;
-}
-
-/* Looks `value` up in one of the declaration's maps. Returns NULL if it is not there. */
-static const char *translate(lua_State *lua, const char *name, const char *map, const char *value)
-{
-    int top = lua_gettop(lua);
-    bool is_found =
-        push_declared(lua, name, map) == LUA_TTABLE && lua_getfield(lua, -1, value) == LUA_TSTRING;
-    const char *found = is_found ? lua_tostring(lua, -1) : NULL;
-    lua_settop(lua, top);
-    return found;
-}
-
-/* The last --param under either name of the parameter, or else a regression test's, or NULL. */
+/* The last --param of that name, or else a regression test's, or NULL. */
 static const struct script_param *find_given(lua_State *lua, const char *name)
 {
     const struct script_state *state = script_state_of(lua);
-    const char *alias = alias_of(lua, name);
     for (uint32_t i = state->param_count; i-- > 0;) {
-        if (strcmp(state->params[i].name, name) == 0 || strcmp(state->params[i].name, alias) == 0) {
+        if (strcmp(state->params[i].name, name) == 0) {
             return &state->params[i];
         }
     }
-    const struct script_param *pinned = script_regression_param(lua, name);
-    return pinned ? pinned : script_regression_param(lua, alias);
+    return script_regression_param(lua, name);
 }
 
 /* Pushes the number in a text such as "5", "0.5" or "150ms". */
@@ -144,18 +99,12 @@ static void record_use(lua_State *lua, const char *name)
             return;
         }
     }
-    const char *alias = alias_of(lua, name);
-    const char *shown = translate(lua, name, "shown", value);
     if (state->drawn_count == state->drawn_capacity) {
         size_t old_size = state->drawn_capacity * sizeof *state->drawn;
         state->drawn_capacity = state->drawn_capacity == 0 ? 32 : state->drawn_capacity * 2;
         size_t size = state->drawn_capacity * sizeof *state->drawn;
         state->drawn = base_resize(&script_memory, state->drawn, old_size, size);
-        state->aliases = base_resize(&script_memory, state->aliases, old_size, size);
     }
-    state->aliases[state->drawn_count] =
-        (struct script_param){.name = alias == name ? NULL : copy_text(alias),
-                              .value = shown ? copy_text(shown) : NULL};
     state->drawn[state->drawn_count++] = (struct script_param){copy_text(name), copy_text(value)};
     if (state->run) {
         char text[256];
@@ -190,8 +139,7 @@ int script_call_param(lua_State *lua)
     lua_settop(lua, 2);
     const struct script_param *given = find_given(lua, name);
     if (given) {
-        const char *meant = translate(lua, name, "meant", given->value);
-        push_typed(lua, given, meant ? meant : given->value);
+        push_typed(lua, given, given->value);
     }
     record_use(lua, name);
     return 1;
@@ -216,13 +164,7 @@ void script_param_override_flag(lua_State *lua, const char *name)
 }
 
 /* Stack of declare_param(). */
-enum { NAME = 1, OPTIONS, DECLARATION, MEANT, SHOWN, CHOICES };
-
-static void set_text(lua_State *lua, int table, const char *key, const char *value)
-{
-    (void)lua_pushstring(lua, value);
-    lua_setfield(lua, table, key);
-}
+enum { NAME = 1, OPTIONS, ACCEPTED, CHOICES };
 
 static const char *check_value(lua_State *lua, int index, const struct script_path *path)
 {
@@ -234,49 +176,26 @@ static const char *check_value(lua_State *lua, int index, const struct script_pa
     return lua_tostring(lua, index);
 }
 
-/* Fills MEANT, which maps each accepted word to a value; SHOWN, which maps values to their aliases; and CHOICES,
- * the words to suggest. */
-static void read_values(lua_State *lua, const struct script_path *path)
+/* Adds the words of that list in the options to ACCEPTED, and leaves the list on the stack. */
+static void accept_words(lua_State *lua, const struct script_path *path, const char *field)
 {
-    struct script_path inner = script_path_in(path, "values");
-    int values = lua_gettop(lua) + 1;
-    lua_Integer count = lua_getfield(lua, OPTIONS, "values") == LUA_TTABLE ? luaL_len(lua, values) : 0;
-    bool has_aliases = lua_getfield(lua, OPTIONS, "value_aliases") == LUA_TTABLE;
-    for (lua_Integer i = 1; i <= count; i++) {
-        (void)lua_geti(lua, values, i);
-        const char *value = check_value(lua, -1, &inner);
-        const char *shown = value;
-        if (has_aliases && lua_getfield(lua, values + 1, value) != LUA_TNIL) {
-            struct script_path aliases = script_path_in(path, "value_aliases");
-            shown = check_value(lua, -1, &aliases);
-            set_text(lua, SHOWN, value, shown);
-            set_text(lua, MEANT, shown, value);
-        }
-        set_text(lua, MEANT, value, value);
-        (void)lua_pushstring(lua, shown);
-        lua_seti(lua, CHOICES, i);
-        lua_settop(lua, values + 1);
-    }
-    lua_settop(lua, CHOICES);
-}
-
-static void read_unlisted(lua_State *lua, const struct script_path *path)
-{
-    struct script_path inner = script_path_in(path, "unlisted");
-    lua_Integer count = lua_getfield(lua, OPTIONS, "unlisted") == LUA_TTABLE ? luaL_len(lua, -1) : 0;
-    for (lua_Integer i = 1; i <= count; i++) {
-        (void)lua_geti(lua, -1, i);
-        const char *value = check_value(lua, -1, &inner);
-        set_text(lua, MEANT, value, value);
+    struct script_path inner = script_path_in(path, field);
+    if (lua_getfield(lua, OPTIONS, field) != LUA_TTABLE) {
         lua_pop(lua, 1);
+        lua_newtable(lua);
     }
-    lua_pop(lua, 1);
+    for (lua_Integer i = 1, count = luaL_len(lua, -1); i <= count; i++) {
+        (void)lua_geti(lua, -1, i);
+        (void)check_value(lua, -1, &inner);
+        lua_pushboolean(lua, true);
+        lua_settable(lua, ACCEPTED);
+    }
 }
 
 static void check_word(lua_State *lua, const struct script_param *given, const char *word)
 {
     enum { ROOM = SCRIPT_TEXT_MAX / 2 };
-    if (lua_getfield(lua, MEANT, word) != LUA_TNIL) {
+    if (lua_getfield(lua, ACCEPTED, word) != LUA_TNIL) {
         lua_pop(lua, 1);
         return;
     }
@@ -312,15 +231,12 @@ static void check_list(lua_State *lua, const struct script_param *given)
 int script_call_declare_param(lua_State *lua)
 {
     struct options {
-        const char *alias;
         bool is_list;
     } options = {0};
     static const struct script_key keys[] = {
         {.name = "values", .type = SCRIPT_TABLE},
         {.name = "unlisted", .type = SCRIPT_TABLE},
         {.name = "list", .type = SCRIPT_BOOL, .offset = offsetof(struct options, is_list)},
-        {.name = "alias", .type = SCRIPT_TEXT, .offset = offsetof(struct options, alias)},
-        {.name = "value_aliases", .type = SCRIPT_TABLE},
     };
     static const char call[] = "declare_param(name, options)";
     const struct script_path path = {.call = "declare_param"};
@@ -330,26 +246,9 @@ int script_call_declare_param(lua_State *lua)
     }
     lua_settop(lua, OPTIONS);
     script_read_table(lua, OPTIONS, &path, keys, sizeof keys / sizeof keys[0], &options);
-    for (int table = DECLARATION; table <= CHOICES; table++) {
-        lua_newtable(lua);
-    }
-    read_values(lua, &path);
-    read_unlisted(lua, &path);
-    if (options.is_list && lua_getfield(lua, OPTIONS, "value_aliases") != LUA_TNIL) {
-        script_path_error(lua, &path, "found value_aliases, expected none for a list");
-    }
-    set_text(lua, DECLARATION, "alias", options.alias);
-    lua_pushvalue(lua, MEANT);
-    lua_setfield(lua, DECLARATION, "meant");
-    lua_pushvalue(lua, SHOWN);
-    lua_setfield(lua, DECLARATION, "shown");
-    if (lua_rawgetp(lua, LUA_REGISTRYINDEX, &declarations) != LUA_TTABLE) {
-        lua_newtable(lua);
-        lua_pushvalue(lua, -1);
-        lua_rawsetp(lua, LUA_REGISTRYINDEX, &declarations);
-    }
-    lua_pushvalue(lua, DECLARATION);
-    lua_setfield(lua, -2, name);
+    lua_newtable(lua);
+    accept_words(lua, &path, "values"); /* CHOICES, which an error suggests. */
+    accept_words(lua, &path, "unlisted");
 
     const struct script_param *given = find_given(lua, name);
     if (given && luaL_len(lua, CHOICES) > 0) {
@@ -357,25 +256,4 @@ int script_call_declare_param(lua_State *lua)
     }
     (void)lua_pushstring(lua, given ? given->value : NULL);
     return 1;
-}
-
-void script_params_use_aliases(struct script_state *state)
-{
-    for (uint32_t i = 0; i < state->drawn_count; i++) {
-        struct script_param used = state->drawn[i];
-        struct script_param alias = state->aliases[i];
-        state->drawn[i].name = alias.name ? alias.name : used.name;
-        state->drawn[i].value = alias.value ? alias.value : used.value;
-        free_param((struct script_param){alias.name ? used.name : NULL, alias.value ? used.value : NULL});
-    }
-    free(state->aliases);
-    state->aliases = NULL;
-}
-
-void script_params_free_aliases(struct script_state *state)
-{
-    for (uint32_t i = 0; state->aliases && i < state->drawn_count; i++) {
-        free_param(state->aliases[i]);
-    }
-    free(state->aliases);
 }

@@ -10,10 +10,6 @@ int script_call_declare_param(lua_State *lua);
 /* Lets --param NAME set that flag in the table of options, or nil, on top of the stack. Without such a parameter it
  * leaves no trace in the run. */
 void script_param_override_flag(lua_State *lua, const char *name);
-/* Replaces the names and values in `state->drawn` by their aliases. Call it after the run: the trace, and so
- * the digest, has the names that the scenario itself uses. */
-void script_params_use_aliases(struct script_state *state);
-void script_params_free_aliases(struct script_state *state);
 /* Pushes the target's cluster_defaults as a table. Returns false, and pushes nothing, if it has none. */
 bool script_push_cluster_defaults(struct lua_State *lua);
 

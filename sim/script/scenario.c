@@ -23,7 +23,6 @@ enum { AXES_MAX = 8, POINTS_MAX = 100000 };
 struct reading {
     uint64_t seeds;
     uint64_t seeds_per_boot;
-    uint64_t trials;
     const char *source;
     const char *note;
     uint32_t failure_mode;
@@ -58,7 +57,6 @@ static const struct script_key scenario_keys[] = {
     /* An experiment's only. */
     {"source", SCRIPT_TEXT, offsetof(struct reading, source), 0, 0, NULL},
     LATER("grid", SCRIPT_TABLE),
-    {"trials", SCRIPT_U64, offsetof(struct reading, trials), 1, UINT64_C(1000000000), NULL},
     LATER("figure", SCRIPT_TABLE),
 };
 
@@ -110,9 +108,6 @@ static const char *const *read_names(lua_State *lua, const struct script_path *p
     const char **names = base_arena_alloc(arena, (count + 1) * sizeof *names);
     for (size_t i = 0; i < count; i++) {
         (void)lua_rawgeti(lua, -1, (lua_Integer)i + 1);
-        if (kind == NAMES_OFFERS) {
-            script_offer_rename(lua, -1);
-        }
         if (kind != NAMES_ANY) {
             script_read_value(lua, -1, &inner, &choice, &ignored);
         } else if (lua_type(lua, -1) != LUA_TSTRING) {
@@ -497,15 +492,11 @@ void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena 
     struct script_place place = place_in_main_file(lua);
     struct reading reading = {.seeds = 100, .failure_mode = SIM_MODE_COUNT};
     script_read_table(lua, 2, &path, scenario_keys, is_experiment ? EXPERIMENT_KEYS : SCENARIO_KEYS, &reading);
-    if (reading.trials == 0) {
-        reading.trials = is_experiment ? reading.seeds : 100;
-    }
     *out = (struct script_scenario){.name = script_keep(arena, lua_tostring(lua, 1)),
                                     .file = script_keep(arena, place.source->path),
                                     .line = place.line,
-                                    .seeds = is_experiment ? reading.trials : reading.seeds,
+                                    .seeds = reading.seeds,
                                     .seeds_per_boot = reading.seeds_per_boot,
-                                    .trials = reading.trials,
                                     .source = script_keep(arena, reading.source),
                                     .note = script_keep(arena, reading.note),
                                     .failure_mode = sim_failure_mode_names[reading.failure_mode],

@@ -118,7 +118,6 @@ struct script_scenario {
     uint32_t expect_count;
     bool is_experiment;
     /* An experiment's. */
-    uint64_t trials;
     const char *source; /* NULL: none. */
     uint32_t axis_count;
     uint32_t point;                 /* Which one this is, of those that a plan has taken apart. */

@@ -239,7 +239,6 @@ void script_state_free(struct script_state *state)
 {
     if (state) {
         lua_close(state->lua);
-        script_params_free_aliases(state);
         for (uint32_t i = 0; i < state->drawn_count; i++) {
             free((void *)(uintptr_t)state->drawn[i].name);
             free((void *)(uintptr_t)state->drawn[i].value);

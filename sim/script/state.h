@@ -62,7 +62,6 @@ struct script_state {
     const struct script_param *params;
     uint32_t param_count;
     struct script_param *drawn; /* What param() has answered; owns the texts. */
-    struct script_param *aliases; /* For each of `drawn`; a NULL text has no alias. */
     uint32_t drawn_count, drawn_capacity;
     struct script_run *run;         /* NULL while a file is only read. */
     struct script_tape *tape;       /* Calls are taken down there; NULL: nowhere. */

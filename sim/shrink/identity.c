@@ -16,7 +16,7 @@ static const char *unplaced_signature(const struct check_finding *finding, char 
     }
     check_finding_signature(&unplaced, room);
 
-    /* A wait that has timed out has no rule, and its released signature is "expect: FILE:LINE: CALL". */
+    /* A wait that has timed out has no rule, and its signature is "expect: FILE:LINE: CALL". */
     bool is_wait = finding->checker == CHECK_EXPECT && !finding->rule;
     const char *call = is_wait ? strstr(room + strlen("expect:"), ": ") : NULL;
     return call ? call : room;

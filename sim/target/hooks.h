@@ -59,7 +59,6 @@ struct sim_hooks {
     void (*mark_commits)(struct sim_world *world);
     struct sim_commit_lag (*commit_lag)(struct sim_world *world, sim_machine_number member);
     bool has_own_copies;         /* The driver has get_own. */
-    bool has_slash_in_probe_key; /* The driver names the key of the final write as it was up to 0.9.0. */
     /* Returns whether the roles are in doubt until a search for the leader ends. */
     bool (*search_leader)(struct sim_world *world, enum sim_leader_search request);
     /* A member's refusal ends each request of this client. */
@@ -87,7 +86,7 @@ struct sim_hooks {
     uint64_t (*awaited_founders)(struct sim_world *world);
 };
 
-/* Does a driver's cluster show no leader? Waits and released scenarios then use a ready member in its place, whose role
+/* Does a driver's cluster show no leader? Waits and scenarios then use a ready member in its place, whose role
  * must not be printed. */
 static inline bool sim_has_unknown_roles(const struct sim_world *world)
 {

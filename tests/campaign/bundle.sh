@@ -12,13 +12,13 @@ cp "$here/grid.lua" author/scripts
 printf 'return random and 7\n' >author/scripts/later.lua
 cat >author/scripts/more.lua <<'LUA'
 experiment "what is required later, and a parameter's" {
-  trials = 3,
+  seeds = 3,
   cluster = { members = 1 },
   run = function() record("drawn", require("later") * random(9) + param("more", 0)) end,
 }
 LUA
 cd author
-"$program" sweep scripts "$PWD/../author/scripts/more.lua" -o figures --trials 2 --param more=5 --tables >said || [ $? = 1 ]
+"$program" sweep scripts "$PWD/../author/scripts/more.lua" -o figures --seeds 2 --param more=5 --tables >said || [ $? = 1 ]
 "$program" sweep scripts "$PWD/../author/scripts/more.lua" -o figures --param more=5 --tables >said
 ends_saying 0 paper.tar.gz bundle figures/ -o ../paper.tar.gz
 ends_saying 0 again.tar.gz bundle figures -o ../again.tar.gz

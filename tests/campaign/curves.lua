@@ -1,7 +1,7 @@
 -- Figures with all there is, rows about two points, and one about a published distribution.
 experiment "lags" {
   grid = { size = { 3, 5 }, lag = { 1, 10, 100 }, mode = { "a", "b" } },
-  trials = 8,
+  seeds = 8,
   cluster = { members = 1 },
   run = function(_, p)
     for _ = 1, 4 do record("wait", p.lag * ms * (1 + random() / p.size)) end

@@ -22,10 +22,10 @@ stop 3
 
 # An interval that lies outside the bounds decides, however many trials are left.
 cat >bound.lua <<'LUA'
-experiment "bound" { trials = 1000, cluster = { members = 1 }, run = function() record("v", random()) end,
+experiment "bound" { seeds = 1000, cluster = { members = 1 }, run = function() record("v", random()) end,
   expect = { { of = "v", stat = "mean", max = param("most", 0.1) } } }
 LUA
-exits 1 faultline sweep bound.lua --trials 30 --jobs 1
-exits 0 faultline sweep bound.lua --trials 30 --jobs 1 --param most=0.5
+exits 1 faultline sweep bound.lua --seeds 30 --jobs 1
+exits 0 faultline sweep bound.lua --seeds 30 --jobs 1 --param most=0.5
 says "too few runs to tell: "
 finish

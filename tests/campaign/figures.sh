@@ -57,7 +57,7 @@ mistaken 'curves.csv", x = "at"' 'late.csv", x = "at"' 'late.csv:3: found "soon"
 # What only a run can know.
 cat >empty.lua <<'LUA'
 experiment "never" {
-  trials = 1,
+  seeds = 1,
   cluster = { members = 1 },
   run = function() if now() > 1*hour then record("late", 1) end record("zero", 0) end,
   figure = { kind = "cdf", x = param("what", "late"), log_x = true },
@@ -69,7 +69,7 @@ ends_saying 3 'never.gp: was not drawn: found no value above 0 for a logarithmic
 test_case "an experiment that does not apply to the target needs no figure"
 cat >mixed.lua <<'LUA'
 for name, needs in pairs { anywhere = {}, servers = { "processes" } } do
-  experiment(name) { trials = 2, needs = needs, cluster = { members = 1 },
+  experiment(name) { seeds = 2, needs = needs, cluster = { members = 1 },
     run = function() record("one", 1) end, figure = { kind = "cdf", x = "one" } }
 end
 LUA

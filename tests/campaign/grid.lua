@@ -2,7 +2,7 @@
 experiment "squares, by side and sign" {
   source = "Euclid",
   grid = { side = { 1, 2, 3 }, sign = { "plus", "minus" } },
-  trials = 4,
+  seeds = 4,
   cluster = function(p) return { members = p.side } end,
   network = function(p) return { latency = constant(p.side * ms) } end,
   run = function(c, p)
@@ -20,7 +20,7 @@ experiment "squares, by side and sign" {
 }
 
 experiment "squares, in one heap" {
-  trials = 4,
+  seeds = 4,
   run = function() record("square", random(9) ^ 2) end,
   figure = { kind = "cdf", x = "square", log_x = true },
   expect = { { stat = "min", of = "square", min = param("least", 1) } },

@@ -45,6 +45,6 @@ scenario "holds" { run = function(c) c:await_leader(); sleep(1*min) end }
 scenario "fails" { run = function() expect(false, "always fails") end }
 LUA
 cat >experiment.lua <<'LUA'
-experiment "e" { grid = { n = { 1 } }, trials = 2, cluster = { members = 1 },
+experiment "e" { grid = { n = { 1 } }, seeds = 2, cluster = { members = 1 },
   run = function() record("v", random()) end, figure = { kind = "cdf", x = "v" } }
 LUA

@@ -57,18 +57,13 @@ gives 1 '^   3 .* needed  *without the leadership transfer to m. (line 5): 0 of'
 grep -q '^   2 .* not needed  *without the defragmentation' out || fail "the defragmentation is not tested"
 grep -q '^   1 .* not needed  *without the pause' out || fail "the fault has another number"
 
-digest() { "$faultline" replay swarm/everything.lua --seed 1 "$@" | sed -n 's/^held: .* digest //p'; }
-old=$(digest --param story=lessons --param drill=revenant --param ambushes=false)
-new=$(digest --param profile=sequences --param sequence=read_index_across_restart --param triggered=false)
-{ [ -n "$old" ] && [ "$old" = "$new" ]; } || fail "aliases give the digest \"$new\" instead of \"$old\""
-echo 'declare_param("size", { alias = "count", values = { "s", "l" }, unlisted = { "xs" }, value_aliases = { l = "large" } })
-scenario "case" { run = function() expect(param("size", "s") == "s" and offers("model") and offers("server")) end }' >case.lua
+echo 'declare_param("size", { values = { "s", "l" }, unlisted = { "xs" } })
+scenario "case" { run = function() expect(param("size", "s") == "s" and offers("model")) end }' >case.lua
 gives 0 '1 held' run case.lua --seeds 1
-gives 1 '^with count=large$' run case.lua --seeds 1 --param size=l
-gives 1 '^with count=large$' run case.lua --seeds 1 --param count=large
-gives 1 '^with count=xs$' run case.lua --seeds 1 --param count=xs
-gives 2 'found "m", expected one of s, large$' run case.lua --seeds 1 --param count=m
-for param in story=nonsense drill=nonsense latency=modem sync=quick; do
+gives 1 '^with size=l$' run case.lua --seeds 1 --param size=l
+gives 1 '^with size=xs$' run case.lua --seeds 1 --param size=xs
+gives 2 'found "m", expected one of s, l$' run case.lua --seeds 1 --param size=m
+for param in profile=nonsense sequence=nonsense latency=modem sync=quick; do
     gives 2 "found \"${param#*=}\", expected" fuzz "$root/scenarios/swarm/everything.lua" --seeds 1 --param $param
 done
 

@@ -12,7 +12,7 @@ scenario "in its own time" { seeds = 3, cluster = { members = 1 }, run = run(par
 
 experiment "at once, and not" {
   grid = { steps = { 1, 2000000 } },
-  trials = 3,
+  seeds = 3,
   cluster = { members = 1 },
   run = function(_, p) run(p.steps)() end,
   figure = { kind = "cdf", x = "drawn", by = "steps" },

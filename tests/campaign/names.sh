@@ -40,7 +40,7 @@ done
 
 cat >slugs.lua <<'LUA'
 for i, name in ipairs { "выборы", "задержка", "experiment 2", "a 2", "a", "A", ("x"):rep(90), ("x"):rep(91) } do
-  experiment(name) { trials = 1, cluster = { members = 1 }, run = function() record("v", i) end }
+  experiment(name) { seeds = 1, cluster = { members = 1 }, run = function() record("v", i) end }
 end
 LUA
 exits 0 faultline sweep slugs.lua -o slugs --tables --jobs 1

@@ -17,7 +17,7 @@ printf 'return 7\n' >later.lua
 cat >own.lua <<'LUA'
 param("a", "")
 experiment "it's = one" {
-  trials = 2,
+  seeds = 2,
   cluster = { members = 1 },
   run = function() record("seven", require("later") + random(5)) end,
   figure = { kind = "cdf", x = "seven" },
@@ -43,7 +43,7 @@ grep -q "commit ${commit:-unknown} (" page.html || is "the page" "its commit" "n
 { printf "0123456789abcdef clean"; head -c 58 /dev/zero | tr '\0' '\n'; } >section
 objcopy --update-section .faultline_commit=section "$program" other
 ./other version -v | grep -q "commit 0123456789abcdef (clean)" || is "another commit" "its name" "$(./other version -v)"
-./other sweep own.lua -o out --param "a=b c" --trials 3 >said 2>&1
+./other sweep own.lua -o out --param "a=b c" --seeds 3 >said 2>&1
 [ ! -e out/earlier ] || is "the same program" "more runs" "$(cat said)"
 is "what made them" 2 "$(sqlite3 out/results.db 'SELECT count(*) FROM origin')"
 ./other sweep -o out --resume >said 2>&1 || is "resumed" "it goes on" "$(cat said)"

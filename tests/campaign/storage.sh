@@ -46,7 +46,7 @@ full() {
 }
 full 8 run param.lua --seeds 100000000 --db a.db
 full 8 merge x.db -o b.db
-full 8 sweep experiment.lua --trials 100000000 --tables -o c
+full 8 sweep experiment.lua --seeds 100000000 --tables -o c
 full 8 replay param.lua --seed 1 --html d.html
 full 300 run param.lua --seeds 100000000 --jobs 1 --db e.db
 exits 3 faultline replay param.lua --seed 1 --trace /dev/full

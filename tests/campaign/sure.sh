@@ -9,7 +9,7 @@ requires gnuplot
 cat >draws.lua <<'LUA'
 experiment "draws" {
   grid = { around = { 1, 2, 3 }, wide = { 0, 1 } },
-  trials = 4,
+  seeds = 4,
   cluster = { members = 1 },
   run = function(_, p) record("drawn", p.around + p.wide * (random() - 0.5)) end,
   expect = {

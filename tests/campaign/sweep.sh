@@ -27,7 +27,7 @@ for slug in $one $two; do
 done
 grep -q '^2,minus,square,mean,8,0,-3.95,-3.95,-3.95$' "$out/$one.intervals.csv" || is "intervals" "a mean's" "$(cat "$out/$one.intervals.csv")"
 # More of the same is added, something else leaves the earlier results whole.
-ends 1 sweep grid.lua -o "$work/again" --trials 12 # Its count is another one.
+ends 1 sweep grid.lua -o "$work/again" --seeds 12 # Its count is another one.
 is "more trials" 145 "$(wc -l <"$work/again/$one.csv")"
 ends 0 sweep grid.lua -o "$work/again"
 cmp -s "$out/$one.csv" "$work/again/$one.csv" || is "$one.csv" "the same bytes" "others"
@@ -45,7 +45,7 @@ is "tables of metrics" 0 "$(grep -c ' p90 ' "$work/said")"
 grep -q '<img class="plot"' "$work/sweep.html" || is "the page" "a figure" "none"
 is "the point's row on the page" 1 "$(grep -c '^<tr>.*side=2 sign=plus.*<td>4' "$work/sweep.html")"
 ends 1 sweep grid.lua --param least=100
-ends 1 sweep grid.lua --param least=100 --trials 2
+ends 1 sweep grid.lua --param least=100 --seeds 2
 ends 0 replay grid.lua --seed 2 --scenario "squares, by side and sign [side=3 sign=minus]"
 ends 2 run grid.lua
 ends 2 sweep held.lua

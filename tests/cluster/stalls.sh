@@ -40,7 +40,7 @@ scenario "no leader" { run = function(c)
   c:await_healthy()
   c:partition({ c[1] }, { c[2] }, { c[3] })
   sleep(5*s)
-  expect(stalls.measure(c, { disk = { sync = 3*s }, trials = 2 }) == nil)
+  expect(stalls.measure(c, { disk = { sync = 3*s }, seeds = 2 }) == nil)
   c:heal()
   expect(c:client { endpoints = c:await_leader() }:put("k", "v"))
 end }

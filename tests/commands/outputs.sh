@@ -10,7 +10,7 @@ echo 'return 1' | tee helper.lua >late.lua
 echo 'scenario "s" { seeds = 1, run = function(c) require "helper" c:await_leader() end }' >held.lua
 echo 'scenario "s" { seeds = 1, run = function(c) require("la" .. "te") c:await_leader() end }' >computed.lua
 echo 'scenario "s" { run = function(c) c:await_leader() expect(false) end }' >failing.lua
-echo 'experiment "e" { trials = 2, run = function(c) c:await_leader() record("t", now()) end }' >sweep.lua
+echo 'experiment "e" { seeds = 2, run = function(c) c:await_leader() record("t", now()) end }' >sweep.lua
 echo '[0 :invoke :write 1] [0 :ok :write 1]' >history.edn
 echo '# Nothing is known.' >known.txt
 ends 0 run held.lua --db held.db
@@ -48,7 +48,7 @@ echo 'my keys' >run.pcap.keys
 keeps run.pcap.keys replay held.lua --seed 1 --pcap run.pcap
 
 test_case "a sweep replaces its own tables and figures, and no others"
-sed 's/trials = 2/&, figure = { kind = "cdf", x = "t" }/' sweep.lua >figure.lua
+sed 's/seeds = 2/&, figure = { kind = "cdf", x = "t" }/' sweep.lua >figure.lua
 for ending in csv points.csv origin.json gp pdf; do
     mkdir "with-$ending"
     echo 'my notes' >"with-$ending/e.$ending"

@@ -80,7 +80,7 @@ has '4  command main/serial_driver_fail in tester'
 # A bundle names no file of the host unless its reader does.
 cp -r "$root/scenarios/compose/fuzzer" own
 cat >own/measure.lua <<'END'
-experiment "start" { trials = 2, run = function(c)
+experiment "start" { seeds = 2, run = function(c)
   c:compose()
   record("set_up", now())
 end }

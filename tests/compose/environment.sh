@@ -62,7 +62,7 @@ gives 1 '(2 runs)' merge 1.db given.db -o merged.db
 
 # A bundle.
 service ''
-echo 'experiment "start" { trials = 1, run = function(c) c:compose(); record("at", now()) end }' >case.lua
+echo 'experiment "start" { seeds = 1, run = function(c) c:compose(); record("at", now()) end }' >case.lua
 gives 0 '1 held' sweep case.lua --compose compose.yaml --images images -o figures --jobs 1
 gives 0 '' bundle figures -o bundle.tar.gz
 gzip -dc bundle.tar.gz >reports/bundle.tar

@@ -16,7 +16,7 @@ passes() {
 # finds CHECKERS MEMBERS SEQUENCE [BUG]
 finds() {
     checkers=$1 bug=${4:-}
-    set -- --param story=lessons --param members="$2" --param drill="$3"
+    set -- --param profile=sequences --param members="$2" --param sequence="$3"
     [ "$deep" != 1 ] || set --
     core 1 "^\($checkers\): " "$swarm" --fail-fast --core-options "$bug" "$@"
 }

@@ -107,7 +107,7 @@ checks 2 'd.lua:2: endless loop' 'function d.get() while true do local _ = ("x")
 
 # Identity and bundles.
 variant ''
-echo 'experiment "e" { grid = { n = { 1 } }, trials = 1, run = function(c) c:await_healthy(); record("t", now()) end }' >e.lua
+echo 'experiment "e" { grid = { n = { 1 } }, seeds = 1, run = function(c) c:await_healthy(); record("t", now()) end }' >e.lua
 gives 0 '' sweep e.lua --server d.lua -o results
 gives 0 written bundle results
 tar -tf results.tar.gz | grep -q scripts/memory_driver.lua || fail "the bundle lacks the driver's module"

@@ -132,7 +132,7 @@ gives 2 'config' run --db results.db --resume
 
 echo "case: a bundle reads the file only if its reader names it"
 mkdir study
-echo 'experiment "e" { trials = 1, cluster = { members = 1 }, run = function(c) c:await_healthy() record("E", E) end }' >study/e.lua
+echo 'experiment "e" { seeds = 1, cluster = { members = 1 }, run = function(c) c:await_healthy() record("E", E) end }' >study/e.lua
 on_etcd 0 '1 held' sweep study/e.lua --server-config etcd.env --param members=1 --strict -o figures --jobs 1
 gives 0 '' bundle figures -o bundle.tar.gz
 on_etcd 2 'the bundle was made with --server-config' verify bundle.tar.gz

@@ -7,7 +7,7 @@ set -eu
 
 # experiment COLUMNS
 experiment() {
-    echo "experiment 'wait' { grid = { n = { 1 } }, trials = 20, cluster = { members = 1 },
+    echo "experiment 'wait' { grid = { n = { 1 } }, seeds = 20, cluster = { members = 1 },
         run = function() record('wait', 0.5 + random()) end,
         expect = { { of = 'wait', max = 0.9, curve = { file = 'paper.csv', x_unit = 'ms', $1 } } } }" >curve.lua
 }

@@ -59,7 +59,7 @@ build/groups || fail "two files share a variable"
 
 test_case "an error that a file also has alone is no clash"
 cp core/tag_1.c sound.c
-echo 'int broken(' >>core/tag_1.c
+echo 'int broken = undeclared;' >>core/tag_1.c
 command_gives 0 'tag_1.c:.*error' sh -c '! cmake --build build'
 [ ! -e clash ] || fail "the build would start again without groups"
 cp sound.c core/tag_1.c

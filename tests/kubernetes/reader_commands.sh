@@ -84,7 +84,7 @@ gives 1 "$hidden" run --resume --db reports/r.db
 gives 1 "$hidden" run case.lua --compose pods.yaml:secret.yaml --images images --seed 1 --resume --db reports/r.db
 
 test_case "a bundle has no Secret, and is verified with the user's files"
-echo 'experiment "start" { trials = 1, run = function(c) c:compose(); record("at", now()) end }' >case.lua
+echo 'experiment "start" { seeds = 1, run = function(c) c:compose(); record("at", now()) end }' >case.lua
 set -- --deployment pods.yaml --deployment secret.yaml --images images --jobs 1
 gives 0 '1 held' sweep case.lua "$@" -o figures
 gives 0 '' bundle figures -o bundle.tar.gz

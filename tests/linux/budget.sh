@@ -19,7 +19,7 @@ END
 }
 driver d.lua 'return { "spinner" }'
 echo 'scenario "serves" { seeds = 1, run = function(c) c:await_healthy() end }' >case.lua
-echo 'experiment "serves" { trials = 1, grid = { n = { 1 } }, run = function(c) c:await_healthy() end }' >sweep.lua
+echo 'experiment "serves" { seeds = 1, grid = { n = { 1 } }, run = function(c) c:await_healthy() end }' >sweep.lua
 
 busy='the run exceeded [0-9.]*m*s of CPU time; m1: thread "spinner" .* was busy in'
 stack="$busy .*spin_until_loaded < main"

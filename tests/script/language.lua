@@ -247,7 +247,7 @@ scenario "language: what clients say" {
 }
 
 experiment "language: an experiment" {
-  source = "nobody, nowhere", trials = 2,
+  source = "nobody, nowhere", seeds = 2,
   grid = { spread = { 0, 1 }, members = { 3, 5 } },
   cluster = function(p) return { members = p.members, election_spread = p.spread*s } end,
   network = { latency = 1*ms },

@@ -42,7 +42,7 @@ for shard in 1 2; do on_etcd 0 '1 held' run case.lua --seeds 2 --shard $shard/2 
 chmod +x other
 gives 0 '1 held' run case.lua --seeds 2 --shard 2/2 --db other.db --server etcd --server-binary ./other
 gives 2 'server-b' merge 1.db other.db -o mixed.db
-echo 'experiment "e" { grid = { n = { 1 } }, trials = 2, cluster = { members = 1 },
+echo 'experiment "e" { grid = { n = { 1 } }, seeds = 2, cluster = { members = 1 },
   run = function(c) record("revision", c:client():put("k", "v")) end }' >experiment.lua
 on_etcd 0 '1 held' sweep experiment.lua --tables -o tables
 gives 0 'tables.tar.gz' bundle tables

@@ -17,17 +17,12 @@ sequence() {
 }
 
 test_case 'sequences reach their states'
-sequence 0 '1 run: a restarted voter was asked again' invalid_requests,invalid_changes,second_vote
+sequence 0 '1 run: a restarted voter was asked again' invalid_requests,second_vote
 has '1 run: invalid reads, writes and compactions were refused'
-has '1 run: unsafe and invalid changes of membership were refused'
 
 test_case 'follow-up requests and a reused address, with lasting holds'
 sequence 0 '1 run: a member with an old view reached' follow_ups,reused_address --param lasting_holds=true --known shipped
 has "1 run: a reply's lease or revision went to another member"
-
-test_case 'a sequence that stands for a path'
-sequence 0 'runs\?: a member died while it installed a snapshot' interrupted_snapshot --known shipped \
-    --param ending=none --param lasting_holds=false --param ordered_names=true --seeds 2
 
 test_case 'a learner does not keep the store full'
 sequence 0 '1 held' full_store --param features=quota --param members=2 --param learners=1
@@ -58,7 +53,7 @@ sequence 1 'etcd refuses too many operations' invalid_requests --param members=1
 test_case 'a limit that is too strict'
 sequence 1 'etcd accepts the most operations' invalid_requests --param members=1 --server-args=--max-txn-ops=127
 test_case 'an unsafe removal'
-sequence 1 'etcd refuses a removal that breaks the quorum' invalid_changes --server-args=--strict-reconfig-check=false
+sequence 1 'etcd refuses a removal that breaks the quorum' none --param path=restart_from_log --server-args=--strict-reconfig-check=false
 fuzzer=
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then

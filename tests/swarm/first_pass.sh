@@ -18,10 +18,7 @@ cat >>swarm/servers.lua <<'LUA'
     c:end_boot()
     local seed = is_planned and first_pass.draw_seed(boot) or {}
     local function plan(kind, all, planned_names)
-      for name, entry in pairs(all) do
-        local is_alias = type(entry) == "table" and entry.is_alias or name == "restore" and kind == "ending"
-        if not (is_alias or name == "force_new_cluster") then reached(kind .. " " .. name, false) end
-      end
+      for name in pairs(all) do reached(kind .. " " .. name, false) end
       for name in (planned_names or ""):gmatch "[^,]+" do reached(kind .. " " .. name) end
     end
     plan("path", require("paths.paths").all, seed.path)

@@ -1,7 +1,6 @@
 -- Prints the generated cells of the fuzzer reference, as lines of "row|TABLE|NAME|CELL…".
 -- fuzzer_lists.py runs it in a copy of scenarios/swarm.
 
-local names = require "names"
 
 local lines = {}
 local function row(...) lines[#lines + 1] = table.concat({ "row", ... }, "|") end
@@ -21,7 +20,7 @@ for name in pairs(require("etcd.episodes.aliases").sequences) do table_of[name] 
 for name in pairs(require "etcd.sequences.bootstrap") do table_of[name] = "recovery" end
 require "etcd.schedule"
 for name, sequence in pairs(sequences) do
-  if not sequence.is_alias then row(table_of[name] or "requests", name, sequence.voters) end
+  row(table_of[name] or "requests", name, sequence.voters)
 end
 
 for name in pairs(require("paths.paths").all) do row("paths", name) end
@@ -40,12 +39,12 @@ end
 
 for key, profile in pairs(require "profiles.select") do
   local fewest, most = table.unpack(profile.members)
-  row("profiles", names.profiles[key] or key, fewest == most and most or fewest .. " to " .. most)
+  row("profiles", key, fewest == most and most or fewest .. " to " .. most)
 end
 
 for _, subject in ipairs { "api", "elections", "idle", "leases", "locks", "membership", "quorums", "recovery" } do
   local list = {}
-  for key in pairs(require("sequences." .. subject)) do list[#list + 1] = names.sequences[key] or key end
+  for key in pairs(require("sequences." .. subject)) do list[#list + 1] = key end
   table.sort(list)
   row("core sequences", subject, quoted(list))
 end

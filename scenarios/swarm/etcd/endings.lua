@@ -2,7 +2,6 @@
 -- Clients keep working meanwhile.
 
 local administration = require "etcd.administration"
-local aliases = require "etcd.sequences.aliases"
 local changes = require "faults.changes"
 local faults = require "faults"
 local new_value = require "programs.new_value"
@@ -10,7 +9,6 @@ local padded_value = require "programs.padded_value"
 local stage = require "programs.stage"
 local traffic = require "etcd.traffic"
 
--- The paths stand for the two aliases.
 local STATES = {
   restart = "all members restarted at the end", sole_voter = "a cluster shrank to one voter, which wrote",
   idle_restart = "a bare quorum restarted after a removal", comeback = "a member logged a replacement in one write",
@@ -18,13 +16,11 @@ local STATES = {
 }
 
 ---@type fun(name: string, is_reached: any)
-local function count(name, is_reached)
-  if STATES[name] then reached(STATES[name], is_reached or false, "ending " .. name) end
-end
+local function count(name, is_reached) reached(STATES[name], is_reached or false, "ending " .. name) end
 
 -- Each returns the server's evidence that it has reached its state.
 ---@type table<string, fun(swarm: swarm.state, clients: swarm.traffic): any>
-local endings = { restore = aliases.endings.restore, force_new_cluster = aliases.endings.force_new_cluster }
+local endings = {}
 
 -- Each member must recover what it had from its disk alone.
 function endings.restart(swarm)

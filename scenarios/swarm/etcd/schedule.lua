@@ -19,9 +19,8 @@ local refusals = require "etcd.sequences.refusals"
 local access = require "etcd.sequences.access"
 local contention = require "etcd.sequences.contention"
 local bootstrap = require "etcd.sequences.bootstrap"
-local of_paths = require("etcd.sequences.aliases").sequences
 local of_episodes = require("etcd.episodes.aliases").sequences
-for _, module in ipairs { raft, recovery, backlogs, refusals, access, contention, bootstrap, of_paths, of_episodes } do
+for _, module in ipairs { raft, recovery, backlogs, refusals, access, contention, bootstrap, of_episodes } do
   for name, sequence in pairs(module) do sequences.all[name] = sequence end
 end
 
@@ -35,10 +34,10 @@ for name, sequence in pairs(sequences.all) do
   if not (sequence.loses_data or setup.has(OVERLAPPING, name)) then table.insert(drawable, name) end
 end
 
--- Lets a campaign name the sequences that have not reached their states. The paths stand for their aliases.
+-- Lets a campaign name the sequences that have not reached their states.
 function schedule.announce()
   for name, sequence in pairs(sequences.all) do
-    local is_due = not sequence.is_alias and features.VERSION >= (sequence.since or 0)
+    local is_due = features.VERSION >= (sequence.since or 0)
     if is_due then reached(sequence.state, false, "sequence " .. name) end
   end
 end
@@ -73,7 +72,7 @@ function schedule.run(swarm, chosen, may_hold)
   if #chosen > 0 and param("lasting_holds", has_holds or false) then interleavings.hold_throughout(swarm.c) end
   for _, name in ipairs(chosen) do
     local is_reached, sequence = sequences.run(swarm, name), sequences.all[name]
-    if is_reached and not sequence.is_alias then reached(sequence.state, true, "sequence " .. name) end
+    if is_reached then reached(sequence.state, true, "sequence " .. name) end
     faults.await_answer(swarm, faults.prober(swarm))
     state_audit.run(swarm)
   end

@@ -224,16 +224,4 @@ local all = {
 ---@return fun()|nil
 function compound.inject(swarm, m) return choose(all)(swarm, m) end
 
--- Names from earlier releases.
-compound.lonely_writes = compound.async_writes
-compound.tail = compound.uncommitted_tail
-compound.secret = compound.hidden_candidate
-compound.laggard = compound.crash_during_snapshot
-compound.behind = compound.apply_backlog
-compound.bend = compound.override_link
-compound.window = compound.drop_window
-compound.straggle = compound.delay_messages
-compound.answer = compound.late_responses
-compound.play = compound.inject
-
 return compound

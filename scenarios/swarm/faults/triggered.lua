@@ -41,7 +41,4 @@ function triggered.schedule(swarm, inject)
   end)
 end
 
--- Names from earlier releases.
-triggered.lay = triggered.schedule
-
 return triggered

@@ -27,35 +27,37 @@ local profiles = {}
 ---@field checks? table<string, boolean>
 ---@field limit? number
 
--- Keyed by the value of `--param story`.
+-- Keyed by the value of `--param profile`.
 ---@type table<string, swarm.profile>
 local all = {
-  full = alarms.full,
-  odd = {
+  quota_alarm = alarms.full,
+  corruption_alarm = {
     members = alarms.odd.members, suits = alarms.odd.suits, shape = alarms.odd.shape, run = alarms.odd.run,
     tolerance = "lossy", -- One member lacks the writes between two backups.
     -- The members must detect the deliberate divergence before a checker reports it.
-    checks = { store = false, history = false, durability = false, watch = false, progress = false },
+    checks = { store = false, hiprofile = false, durability = false, watch = false, progress = false },
   },
-  astray = misdirected,
+  misdirected_writes = misdirected,
   operators = operators,
-  outage = outage,
-  watching = slow.watching,
-  behind = slow.behind,
-  hang = slow.hang,
-  crowd = lease_expiry.crowd,
-  long = {
+  rolling_outage = outage,
+  slow_watchers = slow.watching,
+  lagging_follower = slow.behind,
+  stalled_leader_disk = slow.hang,
+  mass_expiry = lease_expiry.crowd,
+  lease_checkpoints = {
     members = lease_expiry.long.members, suits = lease_expiry.long.suits, shape = lease_expiry.long.shape,
     run = lease_expiry.long.run, limit = 3*hour,
   },
-  founding = bootstrap,
+  bootstrap = bootstrap,
   -- The writes after the backup, or after the survivor's commit index, are lost. The episode `recovery` loses none.
-  rescue = { members = disaster.members, suits = disaster.suits, run = disaster.run, checks = { durability = false } },
-  upkeep = maintenance,
+  disaster_recovery = {
+    members = disaster.members, suits = disaster.suits, run = disaster.run, checks = { durability = false },
+  },
+  maintenance = maintenance,
 }
 
 -- Scripted sequences only.
-all.lessons = {
+all.sequences = {
   members = { 3, 5 },
   suits = function() return true end,
   shape = function(world)
@@ -81,6 +83,8 @@ all.lessons = {
     swarm.is_over = true
   end,
 }
+
+function profiles.declare() declare_param("profile", { values = names.keys(all, "none") }) end
 
 -- Return the size that the user or the quorums demand in place of the preferred one.
 ---@param preferred integer
@@ -110,8 +114,8 @@ end
 ---@param world swarm.config
 ---@return swarm.profile|{}
 function profiles.choose(world)
-  local profile = all[world.story]
-  if profile and not offers("etcd") then profile = all.lessons end -- The others assert etcd's behaviour.
+  local profile = all[world.profile]
+  if profile and not offers("etcd") then profile = all.sequences end -- The others assert etcd's behaviour.
   if not profile or not profile.suits(world) then return {} end
 
   local least, most = table.unpack(profile.members)
@@ -119,7 +123,7 @@ function profiles.choose(world)
   if not resize(world.cluster, least, most) then return {} end
 
   local _, spare = members_for_quorums(world.cluster.members)
-  local assumes_spare = profile ~= all.lessons and world.cluster.members >= 3
+  local assumes_spare = profile ~= all.sequences and world.cluster.members >= 3
   if assumes_spare and spare == 0 then return {} end
 
   if profile.shape then profile.shape(world) end
@@ -129,9 +133,9 @@ end
 -- A campaign is not judged if the user gives a profile, and a size with which none of its runs can have that profile.
 ---@param profile swarm.profile|{} the result of `choose`
 function profiles.count_given(profile)
-  local given = param("story", "none")
+  local given = param("profile", "none")
   if given == "none" or param("members", 0) == 0 then return end
-  param_used("profile", names.profiles[given] or given, profile.run ~= nil)
+  param_used("profile", given, profile.run ~= nil)
 end
 
 return profiles

@@ -13,7 +13,6 @@ local stage = require "programs.stage"
 ---@field faults? string[] those that it injects, apart from the deaths of members
 ---@field kills? boolean
 ---@field since? integer the first version of etcd that it suits, such as 3005014
----@field is_alias? boolean it stands for paths
 ---@field loses_data? boolean only the first pass, or the user, chooses it
 ---@field applies? fun(swarm: swarm.state): any
 ---@field run fun(on: swarm.stage): any returns whether it reached the state

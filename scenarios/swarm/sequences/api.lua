@@ -231,14 +231,14 @@ local function member_lifecycle(swarm, _, m)
 end
 
 return {
-  leases = lease_lifecycle,
-  notices = periodic_progress,
-  seldom = idle_watch_resumes,
-  recipes = locks_and_elections,
-  upkeep = maintenance,
-  slips = invalid_changes,
-  frozen = request_deadlines,
-  defrag = read_during_defrag,
-  backups = interrupted_backups,
-  seats = member_lifecycle,
+  lease_api = lease_lifecycle,
+  watch_progress_api = periodic_progress,
+  idle_watch = idle_watch_resumes,
+  locks_and_elections = locks_and_elections,
+  maintenance_api = maintenance,
+  invalid_member_changes = invalid_changes,
+  request_deadlines = request_deadlines,
+  defrag_api = read_during_defrag,
+  backup_api = interrupted_backups,
+  add_promote_remove = member_lifecycle,
 }

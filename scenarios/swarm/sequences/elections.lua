@@ -214,13 +214,13 @@ local function requests_during_election(swarm, _, m)
 end
 
 return {
-  unheard = inflated_term,
-  overgrown = long_uncommitted_tail,
-  deposed = minority_leader,
-  heir = transfer_to_lagging,
-  absent = transfer_to_unreachable,
-  overtaken = longer_log_older_term,
-  again = reelected_leader,
-  orphans = forwarded_requests,
-  between = requests_during_election,
+  candidate_term_ahead = inflated_term,
+  long_uncommitted_tail = long_uncommitted_tail,
+  minority_leader_reads = minority_leader,
+  transfer_to_lagging = transfer_to_lagging,
+  transfer_to_unreachable = transfer_to_unreachable,
+  longer_log_older_term = longer_log_older_term,
+  reelected_leader = reelected_leader,
+  forwarded_requests = forwarded_requests,
+  requests_during_election = requests_during_election,
 }

@@ -229,14 +229,14 @@ local function memory_leak(swarm, _, m)
 end
 
 return {
-  status = member_status,
-  progress = requested_progress,
-  compaction = periodic_compaction,
-  restarted = snapshot_schedule,
-  found = backoff_reset,
-  crowding = blocked_watcher,
-  refused = rejected_requests,
-  silent = watch_after_power_loss,
-  leaving = shutdown_deadline,
-  tidy = memory_leak,
+  idle_status = member_status,
+  idle_watch_progress = requested_progress,
+  idle_compaction = periodic_compaction,
+  snapshot_schedule_after_restart = snapshot_schedule,
+  backoff_reset = backoff_reset,
+  blocked_watcher = blocked_watcher,
+  invalid_requests = rejected_requests,
+  watch_after_power_loss = watch_after_power_loss,
+  shutdown_deadline = shutdown_deadline,
+  memory_leaks = memory_leak,
 }

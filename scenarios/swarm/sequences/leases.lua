@@ -216,12 +216,12 @@ local function mixed_ttls(swarm, _, m)
 end
 
 return {
-  expiring = flapping_leader,
-  stranded = endpoint_failure,
-  denied = failed_renewals,
-  distant = high_latency,
-  noted = uncommitted_checkpoint,
-  several = one_revoked,
-  vain = failed_transfer,
-  many = mixed_ttls,
+  expiry_under_flapping_leader = flapping_leader,
+  renewal_without_leader = endpoint_failure,
+  failed_renewals = failed_renewals,
+  renewal_at_high_latency = high_latency,
+  uncommitted_checkpoint = uncommitted_checkpoint,
+  revoke_one_of_several = one_revoked,
+  lease_after_failed_transfer = failed_transfer,
+  mixed_ttls = mixed_ttls,
 }

@@ -235,12 +235,12 @@ local function wait_across_compaction(swarm, _, m)
 end
 
 return {
-  dozing = paused_holders,
-  impatient = overlapping_attempts,
-  futile = cleanup_after_crash,
-  queueing = contention,
-  together = shared_lease,
-  patient = earlier_waiters_time_out,
-  severed = cleanup_after_partition,
-  lasting = wait_across_compaction,
+  paused_lock_holders = paused_holders,
+  overlapping_lock_attempts = overlapping_attempts,
+  lock_cleanup_after_crash = cleanup_after_crash,
+  lock_contention = contention,
+  locks_sharing_a_lease = shared_lease,
+  earlier_waiters_time_out = earlier_waiters_time_out,
+  lock_cleanup_after_partition = cleanup_after_partition,
+  lock_across_compaction = wait_across_compaction,
 }

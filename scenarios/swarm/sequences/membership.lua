@@ -132,7 +132,7 @@ end
 ---@type swarm.sequence
 local function rejoin_through_stale_peer(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
-  if #setup.voters(c) < 4 or not (offers("server") and setup.may_change(swarm, "change")) then return false end
+  if #setup.voters(c) < 4 or not (offers("model") and setup.may_change(swarm, "change")) then return false end
   local late = choose(setup.others(setup.voters(c), leader, m))
   swarm.moves = swarm.moves + 1
   c:isolate(late)
@@ -288,7 +288,7 @@ end
 local function duplicate_address(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members() then return false end
-  if not (offers("server") and setup.may_change(swarm, "change")) then return false end
+  if not (offers("model") and setup.may_change(swarm, "change")) then return false end
   swarm.moves = swarm.moves + 1
   m:crash()
   m:wipe()
@@ -361,17 +361,17 @@ local function demotion_by_snapshot(swarm, leader, m)
 end
 
 return {
-  halved = partitioned_joint_change,
-  quietly = change_while_idle,
-  voteless = demoted_leader,
-  replaced = replace_dead_member,
-  reborn = rejoin_through_stale_peer,
-  promoted = unaware_voter,
-  needed = joiner_in_quorum,
-  careless = unsafe_add,
-  precious = unsafe_remove,
-  fewer = shrinking_quorum,
-  hasty = duplicate_address,
-  leaver = outgoing_voter_leads,
-  demoted = demotion_by_snapshot,
+  partitioned_joint_change = partitioned_joint_change,
+  change_while_idle = change_while_idle,
+  demoted_leader = demoted_leader,
+  replace_dead_member = replace_dead_member,
+  reused_address = rejoin_through_stale_peer,
+  promoted_voter_needed = unaware_voter,
+  added_voter_needed = joiner_in_quorum,
+  unsafe_add = unsafe_add,
+  unsafe_remove = unsafe_remove,
+  shrinking_quorum = shrinking_quorum,
+  duplicate_address = duplicate_address,
+  outgoing_voter_leads = outgoing_voter_leads,
+  demotion_by_snapshot = demotion_by_snapshot,
 }

@@ -122,7 +122,7 @@ local function concurrent_removals(swarm, leader)
 end
 
 return {
-  minority = largest_minority,
+  largest_minority = largest_minority,
   switch_sides = switch_sides,
   remove_leader = remove_leader,
   two_removals = concurrent_removals,

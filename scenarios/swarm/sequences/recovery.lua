@@ -281,15 +281,15 @@ local function repeated_power_loss(swarm, _, m)
 end
 
 return {
-  unsettled = stalled_snapshot,
-  returning = stale_voter,
-  revenant = stale_read_index,
-  rotten = corrupt_own_snapshot,
-  unreadable = corrupt_leader_snapshot,
-  moved = address_by_snapshot,
-  crammed = full_disk,
-  alone = single_request,
-  lagging = read_behind_apply,
-  elsewhere = client_failover,
-  struck = repeated_power_loss,
+  stalled_snapshot_install = stalled_snapshot,
+  stale_voter = stale_voter,
+  read_index_across_restart = stale_read_index,
+  corrupt_follower_snapshot = corrupt_own_snapshot,
+  corrupt_leader_snapshot = corrupt_leader_snapshot,
+  address_change_by_snapshot = address_by_snapshot,
+  full_disk = full_disk,
+  single_request = single_request,
+  slow_apply = read_behind_apply,
+  client_failover = client_failover,
+  repeated_power_loss = repeated_power_loss,
 }

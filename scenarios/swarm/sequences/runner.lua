@@ -19,7 +19,7 @@ local subjects = {
 
 local sequences = {}
 
--- Keyed by the value of `--param drill` (see names.lua). Renaming a key changes what each seed runs.
+-- Keyed by the value of `--param sequence`.
 ---@type table<string, swarm.sequence>
 local all = {}
 for _, subject in ipairs(subjects) do
@@ -32,7 +32,10 @@ end
 -- Most sequences assert etcd's timing or features, or that a cluster of three survives a failure. These only inject
 -- faults, so they suit other cores and quorums.
 local portable = require "sequences.quorums"
-for _, name in ipairs { "unheard", "overgrown", "overtaken", "returning", "revenant", "struck", "crammed" } do
+for _, name in ipairs {
+  "candidate_term_ahead", "long_uncommitted_tail", "longer_log_older_term", "stale_voter", "read_index_across_restart",
+  "repeated_power_loss", "full_disk",
+} do
   portable[name] = all[name]
 end
 if not offers("etcd") then all = portable end
@@ -42,21 +45,19 @@ local given -- The user's sequence, which some seed must run.
 -- Call it at the start of a run, and again once the sequence has run.
 ---@param has_run boolean
 function sequences.count_given(has_run)
-  if given and given ~= "any" then param_used("sequence", parameters.sequences[given] or given, has_run) end
+  if given and given ~= "any" then param_used("sequence", given, has_run) end
 end
 
 -- Declare the parameter that selects one sequence.
 function sequences.declare()
-  given = declare_param("drill", {
-    alias = "sequence", values = parameters.keys(all, "any"), value_aliases = parameters.sequences,
-  })
+  given = declare_param("sequence", { values = parameters.keys(all, "any") })
 end
 
 -- Shuffle the sequences, putting those already used in this run last.
 ---@param swarm swarm.state
 ---@return swarm.sequence[]
 local function shuffled(swarm)
-  local names, fresh, known, only = {}, {}, {}, param("drill", "any")
+  local names, fresh, known, only = {}, {}, {}, param("sequence", "any")
   local voter_count = #setup.voters(swarm.c)
   local suitable = all
   if voter_count >= 3 and swarm.c:spare(voter_count) == 0 then suitable = portable end
@@ -117,8 +118,5 @@ function sequences.run_one(swarm, prober)
   faults.pace(swarm)
   swarm.is_drill = false
 end
-
--- Names from earlier releases.
-sequences.play = sequences.run_one
 
 return sequences

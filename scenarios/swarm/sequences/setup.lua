@@ -208,15 +208,4 @@ function setup.resume(swarm)
   swarm.load = swarm.c:load(swarm.world.work)
 end
 
--- Names from earlier releases.
-setup.renewing = setup.writes_to_compact
-setup.fell = setup.crash_to_quorum
-setup.hush = setup.pause_clients
-setup.contradict = setup.probe_stale_reads
-setup.weather = setup.set_network
-setup.clear = setup.clean_network
-setup.calm = setup.quiesce
-setup.stir = setup.resume
-setup.is_whole = setup.all_running
-
 return setup

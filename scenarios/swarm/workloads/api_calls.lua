@@ -171,7 +171,4 @@ function api_calls.target_candidates(swarm)
   at("role:pre-candidate", { every = 1 }, ask)
 end
 
--- Names from earlier releases.
-api_calls.pester = api_calls.target_candidates
-
 return api_calls

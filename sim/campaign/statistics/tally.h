@@ -201,8 +201,7 @@ struct campaign_tally {
     struct campaign_limit *limits;
     size_t limit_count;
     const char *system; /* The name of the system under test; borrowed, NULL if unknown. */
-    struct campaign_limit *counts; /* Those of check_tally. */
-    size_t count_count;
+    size_t evidence_count;
     bool is_server; /* The system under test is one. */
     const char *unused_input; /* One that no run of the campaign used, or NULL; borrowed from `counts`. */
     struct exhaust_result *trials; /* With --exhaust: by the number of the trial. */

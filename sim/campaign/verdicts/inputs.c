@@ -108,7 +108,7 @@ const struct check_evidence *campaign_unused_input(const struct campaign_tally *
             return NULL; /* A script error may be that of reading the input. */
         }
 
-        for (size_t i = 0; i < tally->count_count; i++) {
+        for (size_t i = 0; i < tally->evidence_count; i++) {
             const struct check_evidence *input = &tally->evidence[i].sum;
             if (is_graver(input, worst) && campaign_is_unused(tallies, tally_count, tally, input)) {
                 worst = input;
@@ -178,7 +178,7 @@ static const struct check_evidence *decide(const struct campaign *campaign,
                                            const struct campaign_tally *tally)
 {
     const struct check_evidence *worst = NULL;
-    for (size_t i = 0; i < tally->count_count; i++) {
+    for (size_t i = 0; i < tally->evidence_count; i++) {
         const struct check_evidence *input = &tally->evidence[i].sum;
         if (is_graver(input, worst) &&
             campaign_is_unused(campaign->tallies, campaign->tally_count, tally, input) &&

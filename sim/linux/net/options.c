@@ -104,7 +104,6 @@ static int get_refused(struct linux_thread *thread, struct linux_socket *socket,
     return option_at(slot)->error == EPERM ? get_number(thread, socket, slot) : -ENOPROTOOPT;
 }
 
-/* The numbers are how earlier releases named it, which `optional_calls` may still do. */
 static int report_missing(struct linux_thread *thread, enum linux_option slot)
 {
     return linux_unsupported(thread->kernel, 0, "%s (socket option %d at level %d)", option_at(slot)->name,

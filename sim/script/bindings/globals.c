@@ -179,7 +179,6 @@ static int call_offers(lua_State *lua)
     static const struct script_key key = {.name = "name", .type = SCRIPT_CHOICE, .choices = script_offers};
     const struct script_path path = {.call = "offers"};
     uint32_t offer = 0;
-    script_offer_rename(lua, 1);
     script_read_value(lua, 1, &path, &key, &offer);
 
     bool is_unsafe = script_quorums_rule_out(lua, (enum sim_capability)offer);

@@ -8,7 +8,7 @@ local given, globals = native.given, native.globals
 local declare, require_file = globals.scenario, globals.require
 local ipairs, pairs, type, unpack = ipairs, pairs, type, table.unpack
 
-local CAMPAIGN_OPTIONS = { "arms", "expect", "shows", "figure", "grid", "source", "trials" }
+local CAMPAIGN_OPTIONS = { "arms", "expect", "shows", "figure", "grid", "source" }
 
 -- The prompt checks these bounds too, since a single run can break them.
 ---@type fun(rows: table[]?): table[]?

@@ -52,8 +52,7 @@ void script_input_wanted(lua_State *lua, enum check_evidence_kind count, const c
 static bool has_read_param(const struct script_state *state, const char *name)
 {
     for (uint32_t i = 0; i < state->drawn_count; i++) {
-        const char *alias = state->aliases[i].name;
-        if (strcmp(state->drawn[i].name, name) == 0 || (alias && strcmp(alias, name) == 0)) {
+        if (strcmp(state->drawn[i].name, name) == 0) {
             return true;
         }
     }

@@ -414,7 +414,6 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     out->sometimes = run.sometimes;
     out->sometimes_count = run.sometimes_count;
     note_inputs(file, options, out);
-    script_params_use_aliases(run.state);
     out->drawn = run.state->drawn;
     out->drawn_count = run.state->drawn_count;
     run.state->drawn = NULL; /* The outcome's from here on. */

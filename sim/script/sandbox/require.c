@@ -46,18 +46,6 @@ static void module_path(const struct script_sources *sources, const char *name, 
     (void)snprintf(out + used, size - used, ".lua");
 }
 
-/* A renamed module keeps its old name through ".moved/NAME.lua" in the folder where it was. */
-static void follow_move(char *path, size_t size)
-{
-    char moved[1024];
-    const char *slash = strrchr(path, '/');
-    const char *name = slash ? slash + 1 : path;
-    int length = snprintf(moved, sizeof moved, "%.*s.moved/%s", (int)(name - path), path, name);
-    if ((size_t)length < sizeof moved && access(path, F_OK) != 0 && access(moved, F_OK) == 0) {
-        (void)snprintf(path, size, "%s", moved);
-    }
-}
-
 /* Read it unless it is there. NULL: `error` says why not. */
 static struct script_source *add_module(struct script_sources *sources, const char *name,
                                         char error[SCRIPT_TEXT_MAX])
@@ -69,7 +57,6 @@ static struct script_source *add_module(struct script_sources *sources, const ch
         }
     }
     module_path(sources, name, path, sizeof path);
-    follow_move(path, sizeof path);
     return script_source_add(sources, path, name, error);
 }
 

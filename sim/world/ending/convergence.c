@@ -159,8 +159,7 @@ void sim_clusters_view(struct sim_world *world, struct ending_clusters *out)
 
 struct base_bytes sim_probe_key(const struct sim_world *world)
 {
-    bool is_flat = world->target->hooks && !world->target->hooks->has_slash_in_probe_key;
-    return base_bytes_of(is_flat ? CHECK_FLAT_PROBE_KEY : CHECK_PROBE_KEY);
+    return base_bytes_of(world->target->hooks ? CHECK_FLAT_PROBE_KEY : CHECK_PROBE_KEY);
 }
 
 static void on_final_write(void *context, const struct wire_response *response, bool is_unknown)

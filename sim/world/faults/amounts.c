@@ -1,7 +1,7 @@
 /* An amount is kept as reports show it, so a change that is too small to show starts no new one.
  *
  * `explain` and `replay --without` number the calls that start an amount. A change of these rules therefore changes
- * what a released command line does. */
+ * what a printed command line does. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/amounts.h"
 

@@ -84,9 +84,9 @@ eval "ends_saying 1 'expected median of write_gap' $(sed -n 's/.* \(replay estim
 
 test_case "the runs decide whether a metric is recorded"
 ends_saying 2 'did you mean "write_gap"' run gate.lua --seeds 1 --param of=write_gap_s -q
-ends 0 sweep tuning.lua --trials 1 --tables -o figures --strict
+ends 0 sweep tuning.lua --seeds 1 --tables -o figures --strict
 sed s/write_gap/write_gaps/ tuning.lua >misspelt.lua
-ends_saying 2 'did you mean "write_gap"' sweep misspelt.lua --trials 1
+ends_saying 2 'did you mean "write_gap"' sweep misspelt.lua --seeds 1
 
 test_case "a strict ratio is no estimate"
 ends_saying 1 'relative to' sweep "$here/cases/ratio.lua" --strict

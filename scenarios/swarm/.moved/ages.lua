@@ -1,1 +1,0 @@
-../profiles/lease_expiry.lua

@@ -1,1 +1,0 @@
-../profiles/misdirected_writes.lua

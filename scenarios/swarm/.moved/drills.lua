@@ -1,1 +1,0 @@
-../sequences/runner.lua

@@ -1,1 +1,0 @@
-../workloads/api_calls.lua

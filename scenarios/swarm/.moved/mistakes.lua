@@ -1,1 +1,0 @@
-../workloads/invalid_requests.lua

@@ -1,1 +1,0 @@
-../workloads/kv_requests.lua

@@ -1,1 +1,0 @@
-../profiles/disaster_recovery.lua

@@ -1,1 +1,0 @@
-../sequences/membership.lua

@@ -1,1 +1,0 @@
-../sequences/api.lua

@@ -1,1 +1,0 @@
-../profiles/slow_components.lua

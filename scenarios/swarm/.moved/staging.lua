@@ -1,1 +1,0 @@
-../sequences/setup.lua

@@ -1,1 +1,0 @@
-../profiles/select.lua

@@ -1,1 +1,0 @@
-../profiles/maintenance.lua
