@@ -65,7 +65,7 @@ char *report_text_story(const struct campaign *campaign, const struct campaign_t
 {
     char *text = NULL;
     size_t size = 0;
-    struct campaign_printer printer = {.out = open_memstream(&text, &size)};
+    struct campaign_printer printer = {.out = open_memstream(&text, &size), .volume = CAMPAIGN_LOUD};
     if (!printer.out) {
         abort();
     }

@@ -12,8 +12,7 @@ program=$faultline # Tests use either name.
 work=$(mktemp -d)
 campaign= # The process id of a background campaign, which must not outlive the test.
 has_finished='' case_name='' last_command='' last_output='' last_error=''
-# Tests are about results and their details, which this layout has. campaign/layout.sh tests the console's default.
-export FAULTLINE_OUTPUT=full
+unset CI # It adds lines.
 export FAULTLINE_PROGRESS=0 # The output must not depend on the machine's speed.
 
 # Prints the lines of the test's own file that led here, outermost first: "FILE:12" or "FILE:12, via line 5".

@@ -258,28 +258,6 @@ static void print_corrections(FILE *out, const struct campaign_claims *claims)
     }
 }
 
-/* A checker that has had nothing to examine is left out. */
-static void print_invariants(const struct campaign_printer *printer, const struct campaign *campaign)
-{
-    FILE *out = printer->out;
-    if (printer->is_short || printer->is_ci_log) {
-        campaign_checked_print(out, campaign->tallies, campaign->tally_count);
-        return;
-    }
-
-    uint64_t exercised = 0;
-    for (size_t slot = 0; slot < campaign->tally_count; slot++) {
-        exercised |= campaign_checkers_exercised(&campaign->tallies[slot]);
-    }
-    exercised &= ~CHECK_BIT(EXPECT);
-
-    char names[CAMPAIGN_CHECKERS_TEXT_MAX];
-    if (exercised != 0) {
-        int used = fprintf(out, "invariants checked (faultline help checkers): ");
-        sim_console_fill(out, used, 2, campaign_checkers_names(exercised, names));
-    }
-}
-
 /* The table of a driver has these rows only if the driver says how an operator performs them. */
 static void print_untested_procedures(FILE *out, const struct campaign *campaign)
 {
@@ -441,16 +419,11 @@ static void print_limits(const struct campaign_printer *printer, const struct ca
         weakened += all[i].limit.kind != CHECK_LIMIT_EXIT && all[i].limit.kind != CHECK_LIMIT_NOTE;
         exits += all[i].limit.kind == CHECK_LIMIT_EXIT ? all[i].limit.count : 0;
     }
-    if (printer->is_short) {
-        print_plain_exemptions(out, weakened, exits);
-    } else if (weakened > 0 || exits > 0) {
-        fprintf(out, "exemptions: %zu weakened check%s, %" PRIu64 " excused exit%s; -v lists them\n",
-                weakened, weakened == 1 ? "" : "s", exits, exits == 1 ? "" : "s");
-    }
+    print_plain_exemptions(out, weakened, exits);
     /* Notes say which of the user's settings had no effect. The claims alone fill the screen. */
     for (size_t i = 0; i < count && has_room; i++) {
         if (all[i].limit.kind == CHECK_LIMIT_NOTE) {
-            int used = fprintf(out, "  %s: ", printer->is_short ? "warning" : "note");
+            int used = fprintf(out, "  warning: ");
             sim_console_fill(out, used, 4, all[i].limit.text);
         }
     }
@@ -501,7 +474,7 @@ void campaign_print_brief(const struct campaign_printer *printer, const struct c
         print_scenarios(printer, campaign);
     }
     if (campaign_has_modes(campaign) && !campaign->tallies[0].scenario->cluster_summary) {
-        print_invariants(printer, campaign);
+        campaign_checked_print(printer->out, campaign->tallies, campaign->tally_count);
         print_untested_procedures(printer->out, campaign);
     }
 

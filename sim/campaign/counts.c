@@ -296,22 +296,19 @@ static void add_lease_reads(const struct campaign_tally *tallies, size_t tally_c
     }
 }
 
-/* Only ALL_COUNTS includes Faultline's own reads of leases. */
-enum detail { SHORT_LAYOUT, CI_LOG, ALL_COUNTS };
-
-static void add_totals(const struct campaign_tally *tallies, size_t tally_count, enum detail detail,
+static void add_totals(const struct campaign_tally *tallies, size_t tally_count, bool is_short,
                        struct campaign_count_lines *out)
 {
     bool has_assertions = false;
     uint64_t assertions =
         campaign_count_of(tallies, tally_count, CHECK_EVIDENCE_ASSERTIONS_READ, "", &has_assertions);
     add_longest_fault(tallies, tally_count, out);
-    if (detail == ALL_COUNTS) {
+    if (!is_short) {
         add_lease_reads(tallies, tally_count, out);
     } else {
         add_late_expiry(tallies, tally_count, out);
     }
-    if (detail == SHORT_LAYOUT ? assertions > 0 : has_assertions) {
+    if (is_short ? assertions > 0 : has_assertions) {
         sim_text_append(new_line(out), SCRIPT_TEXT_MAX, CHECK_ASSERTIONS_READ ": %" PRIu64, assertions);
     }
 
@@ -344,7 +341,7 @@ void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_cou
 {
     out->count = 0;
     add_faults(tallies, tally_count, false, out);
-    add_totals(tallies, tally_count, ALL_COUNTS, out);
+    add_totals(tallies, tally_count, false, out);
     add_warnings(tallies, tally_count, false, out);
 }
 
@@ -364,19 +361,18 @@ void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies
         add_faults(tallies, tally_count, true, &lines);
         print_lines(out, &lines);
         campaign_checked_print(out, tallies, tally_count);
-        add_totals(tallies, tally_count, SHORT_LAYOUT, &lines);
+        add_totals(tallies, tally_count, true, &lines);
     }
     add_warnings(tallies, tally_count, true, &lines);
     print_lines(out, &lines);
 }
 
-void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
-                           bool with_reads)
+void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count)
 {
     struct campaign_count_lines lines = {0};
     campaign_reached_print(out, tallies, tally_count);
     add_faults(tallies, tally_count, false, &lines);
-    add_totals(tallies, tally_count, with_reads ? ALL_COUNTS : CI_LOG, &lines);
+    add_totals(tallies, tally_count, false, &lines);
     add_warnings(tallies, tally_count, false, &lines);
     print_lines(out, &lines);
 }

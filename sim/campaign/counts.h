@@ -32,9 +32,7 @@ void campaign_operations_print(FILE *out, const char *indent, const struct campa
 /* The sentences that reports show. */
 void campaign_count_lines(const struct campaign_tally *tallies, size_t tally_count,
                           struct campaign_count_lines *out);
-/* Prints those lines, but the counts of Faultline's own reads only if `with_reads`. */
-void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
-                           bool with_reads);
+void campaign_counts_print(FILE *out, const struct campaign_tally *tallies, size_t tally_count);
 /* Of those lines, the warnings; and if asked for, the faults and assertions in brief. */
 void campaign_counts_print_short(FILE *out, const struct campaign_tally *tallies, size_t tally_count,
                                  bool with_totals);

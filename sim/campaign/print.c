@@ -55,6 +55,12 @@ enum { SEEDS = 10, WINDOWS = 12, VERDICT_COLUMNS = 10 };
 
 static const char YELLOW[] = "\033[33m";
 
+bool campaign_is_in_ci(void)
+{
+    const char *ci = getenv("CI");
+    return ci && ci[0] != '\0' && strcmp(ci, "false") != 0 && strcmp(ci, "0") != 0;
+}
+
 bool campaign_wants_colour(FILE *out)
 {
     const char *no_colour = getenv("NO_COLOR");
@@ -105,8 +111,6 @@ static void print_step(FILE *out, const char *lead, const struct campaign_step *
     }
 }
 
-/* Scripts extract the replay line as the first one, the indented one, or the one with the build. The line that confirms
- * a failure is none of those. */
 static void print_steps(const struct campaign_printer *printer, const struct campaign_steps *steps)
 {
     FILE *out = printer->out;
@@ -125,7 +129,7 @@ static void print_steps(const struct campaign_printer *printer, const struct cam
 void campaign_print_failure(const struct campaign_printer *printer, const struct campaign_plan_options *plan,
                             const struct campaign_tally *tally, const struct campaign_failure *failure)
 {
-    if (printer->is_short && !campaign_plan_is_native(plan)) {
+    if (!campaign_is_loud(printer) && !campaign_plan_is_native(plan)) {
         campaign_short_print_failure(printer, plan, tally, failure);
         return;
     }
@@ -180,23 +184,23 @@ static bool is_first_of_kind(const struct campaign_tally *tally, size_t slot, bo
 static void print_failures(const struct campaign_printer *printer, const struct campaign *campaign,
                            const struct campaign_tally *tally)
 {
-    bool is_loud = printer->volume == CAMPAIGN_LOUD;
+    bool is_loud = campaign_is_loud(printer);
     for (size_t i = 0; i < tally->failure_count; i++) {
         bool is_expected = tally->failures[i].kind == CAMPAIGN_SHOWN;
         if ((!is_loud && is_expected) || !is_first_of_kind(tally, i, is_loud)) {
             continue;
         }
-        if (printer->is_short && campaign_short_is_repeated(campaign, tally, &tally->failures[i])) {
+        if (!campaign_is_loud(printer) && campaign_short_is_repeated(campaign, tally, &tally->failures[i])) {
             fprintf(printer->out, "              %s, as above, in %s\n", check_info(tally->failures[i].judge)->name,
                     exhaust_run_name(tally->scenario, tally->failures[i].seed).text);
         } else {
-            if (!printer->is_short || i > 0) {
+            if (campaign_is_loud(printer) || i > 0) {
                 fprintf(printer->out, "\n");
             }
             campaign_print_failure(printer, &campaign->options->plan, tally, &tally->failures[i]);
         }
     }
-    if (printer->is_short) {
+    if (!campaign_is_loud(printer)) {
         return;
     }
     if (tally->failed_seed_count > 1 && tally->failed_seed_count > tally->shown) {
@@ -282,7 +286,7 @@ static void print_remedy(const struct campaign_printer *printer, const struct ca
             continue;
         }
 
-        if (row->has_advice && printer->is_short) {
+        if (row->has_advice && !campaign_is_loud(printer)) {
             fprintf(printer->out, "              see faultline help verdicts#%s\n", reason->remedy->section);
         } else {
             campaign_remedy_print(printer->out, 14, reason->remedy);
@@ -294,15 +298,15 @@ static void print_remedy(const struct campaign_printer *printer, const struct ca
 static void print_requirements(const struct campaign_printer *printer, const struct campaign_tally *tally)
 {
     for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
-        if (campaign_reason_row(reason->kind)->form != CAMPAIGN_FORM_DEMAND || (printer->is_short && reason->is_restated)) {
+        if (campaign_reason_row(reason->kind)->form != CAMPAIGN_FORM_DEMAND || (!campaign_is_loud(printer) && reason->is_restated)) {
             continue;
         }
-        bool is_plain = printer->is_short && reason->kind == CAMPAIGN_REASON_OPEN_DEMAND;
+        bool is_plain = !campaign_is_loud(printer) && reason->kind == CAMPAIGN_REASON_OPEN_DEMAND;
         (void)sim_console_print(printer->out, 16, "              %s: %s", campaign_reason_label(reason),
                                 reason->sentence + (is_plain ? reason->plain_at : 0));
     }
 
-    bool wants_met = printer->with_demands || printer->volume == CAMPAIGN_LOUD;
+    bool wants_met = printer->with_demands || campaign_is_loud(printer);
     struct campaign_demand demand;
     for (size_t slot = 0; wants_met && campaign_next_met_demand(tally, &slot, &demand);) {
         (void)sim_console_print(printer->out, 16, "              %s: %s", campaign_demand_verdict(demand.state),
@@ -314,7 +318,7 @@ static void print_requirements(const struct campaign_printer *printer, const str
 static void print_metrics(const struct campaign_printer *printer, const struct campaign_tally *tally)
 {
     FILE *out = printer->out;
-    bool is_loud = printer->volume == CAMPAIGN_LOUD;
+    bool is_loud = campaign_is_loud(printer);
     bool is_summarised = !is_loud && campaign_has_measurement(tally);
     bool is_in_table = printer->is_brief && tally->scenario->failure_mode;
     if (is_summarised && !is_in_table) {
@@ -431,21 +435,18 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         (printer->is_brief && (is_fine || verdict == CAMPAIGN_VERDICT_NOT_FIT))) {
         return;
     }
-    if (printer->is_short && campaign_short_omits(printer, campaign, tally)) {
+    if (!campaign_is_loud(printer) && campaign_short_omits(printer, campaign, tally)) {
         return;
     }
-    if (printer->is_short && campaign_is_lock_row(tally) && tally->violated > 0) {
+    if (!campaign_is_loud(printer) && campaign_is_lock_row(tally) && tally->violated > 0) {
         print_failures(printer, campaign, tally); /* The table has the verdict. */
         return;
     }
     if (!printer->file || strcmp(printer->file, tally->scenario->file) != 0) {
-        fprintf(out, "%s\n", printer->is_short ? campaign_short_path(tally->scenario->file) : tally->scenario->file);
+        fprintf(out, "%s\n", !campaign_is_loud(printer) ? campaign_short_path(tally->scenario->file) : tally->scenario->file);
         printer->file = tally->scenario->file;
     }
     const struct campaign_verdict_reason *qualifying = campaign_qualifying_reason(tally);
-    if (qualifying && qualifying->kind == CAMPAIGN_REASON_KNOWN_DEVIATION && !printer->is_short) {
-        qualifying = NULL; /* Scripts read the verdicts of the full layout, and this one was decided. */
-    }
     if (qualifying) {
         print_word(printer, campaign_reason_row(qualifying->kind)->qualifier, YELLOW, VERDICT_COLUMNS);
     } else {
@@ -453,11 +454,11 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
     }
     fprintf(out, "%s", tally->scenario->name);
     /* One failure of a fuzzer's crash runs needs no map of their steps. */
-    bool is_one_failure = printer->is_short && tally->violated > 0 && !campaign->options->plan.exhaust;
+    bool is_one_failure = !campaign_is_loud(printer) && tally->violated > 0 && !campaign->options->plan.exhaust;
     if (!is_one_failure || !tally->scenario->exhaust) {
-        print_counts(out, tally, printer->is_short);
+        print_counts(out, tally, !campaign_is_loud(printer));
     }
-    bool is_one_row = tally->scenario->is_experiment && printer->volume != CAMPAIGN_LOUD;
+    bool is_one_row = tally->scenario->is_experiment && !campaign_is_loud(printer);
     if (is_one_row) {
         print_point_values(out, tally);
     }
@@ -467,34 +468,28 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         (void)fflush(out);
         return; /* Of nothing there is nothing to say. */
     }
-    bool is_sample_of_steps = printer->is_short && is_fine && !campaign->options->plan.exhaust;
+    bool is_sample_of_steps = !campaign_is_loud(printer) && is_fine && !campaign->options->plan.exhaust;
     if (tally->scenario->exhaust && is_sample_of_steps) {
         exhaust_print_sample(out, "              ", tally);
     } else if (tally->scenario->exhaust && !is_one_failure) {
-        exhaust_print(out, "    ", &campaign->options->plan, tally, printer->volume == CAMPAIGN_LOUD ? SIZE_MAX : WINDOWS);
+        exhaust_print(out, "    ", &campaign->options->plan, tally, campaign_is_loud(printer) ? SIZE_MAX : WINDOWS);
     }
     print_remedy(printer, tally);
     print_requirements(printer, tally);
     print_worst(out, &campaign->options->plan, tally);
     suggest_figure_metrics(out, tally);
     bool has_failed_run = tally->violated + tally->wrong + tally->unjudged > 0;
-    bool is_in_table = campaign_is_lock_row(tally) && printer->volume != CAMPAIGN_LOUD;
-    bool hides_metrics = printer->is_short && (has_failed_run || script_scenario_is_fuzzer(tally->scenario));
+    bool is_in_table = campaign_is_lock_row(tally) && !campaign_is_loud(printer);
+    bool hides_metrics = !campaign_is_loud(printer) && (has_failed_run || script_scenario_is_fuzzer(tally->scenario));
     if (printer->volume != CAMPAIGN_QUIET && !is_one_row && !is_in_table && !hides_metrics) {
         print_metrics(printer, tally);
     }
     if (printer->volume != CAMPAIGN_QUIET && !is_one_failure) {
-        campaign_recoveries_print(out, "              ", tally, printer->volume == CAMPAIGN_LOUD, printer->is_short);
+        campaign_recoveries_print(out, "              ", tally, campaign_is_loud(printer));
     }
-    bool is_fuzzing = sim_target_or_default(campaign->options->plan.target)->is_fuzzing;
-    bool has_room = printer->volume != CAMPAIGN_QUIET && !printer->is_short;
-    if (printer->volume == CAMPAIGN_LOUD || (is_fuzzing && has_room)) {
-        campaign_states_print(out, "              ", tally, printer->volume == CAMPAIGN_LOUD);
-    }
-    if (printer->volume == CAMPAIGN_LOUD) {
+    if (campaign_is_loud(printer)) {
+        campaign_states_print(out, "              ", tally);
         print_figures(printer, tally);
-    } else if (has_room && tally->scenario->arms) {
-        campaign_coverage_sum(out, tally);
     }
     print_failures(printer, campaign, tally);
     print_instead(printer, &campaign->options->plan, tally);
@@ -661,18 +656,19 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     for (size_t i = 0; i < campaign->tally_count; i++) {
         campaign_checkers_add(&checkers, campaign->tallies[i].checkers);
     }
-    if (printer->volume == CAMPAIGN_LOUD && campaign->tallied > 0) {
+    if (campaign_is_loud(printer) && campaign->tallied > 0) {
         print_unarmed(out, campaign, campaign_checkers_absent(checkers));
     }
     if (printer->volume != CAMPAIGN_QUIET) {
         campaign_lock_table_print(out, campaign);
     }
+
     bool is_plain = printer->volume != CAMPAIGN_QUIET && !printer->is_brief;
-    bool has_remarks = is_plain && printer->is_short;
+    bool has_remarks = is_plain && !campaign_is_loud(printer);
     if (has_remarks) {
         campaign_short_print_remarks(printer, campaign);
     } else if (is_plain || campaign->options->plan.plant) {
-        campaign_counts_print(out, campaign->tallies, campaign->tally_count, !printer->is_ci_log);
+        campaign_counts_print(out, campaign->tallies, campaign->tally_count);
         campaign_warnings_print(out, campaign, false);
     } else {
         campaign_objectives_print(out, campaign->tallies, campaign->tally_count);
@@ -681,20 +677,17 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     if (!has_remarks) {
         campaign_posix_findings_print(out, campaign);
     }
-    if (is_plain && printer->is_ci_log && campaign_conclude(campaign).verdict == CAMPAIGN_VERDICT_HELD) {
-        campaign_checked_print(out, campaign->tallies, campaign->tally_count);
-    }
-    if (printer->volume != CAMPAIGN_QUIET &&
-        ((!printer->is_brief && !printer->is_short) || campaign_checkers_disabled(checkers) != 0)) {
-        campaign_checkers_print_as(out, checkers, printer->volume == CAMPAIGN_LOUD);
+
+    bool has_disabled_checkers = printer->volume != CAMPAIGN_QUIET && campaign_checkers_disabled(checkers) != 0;
+    if (campaign_is_loud(printer) || has_disabled_checkers) {
+        campaign_checkers_print_as(out, checkers, campaign_is_loud(printer));
     }
     if (!printer->is_brief && !has_remarks) {
         campaign_limits_print(out, campaign->tallies, campaign->tally_count);
         campaign_findings_print(out, campaign);
     }
-    bool has_ended_early = campaign_conclude(campaign).verdict == CAMPAIGN_VERDICT_VIOLATED;
-    if (is_plain && !has_remarks && !has_ended_early) {
-        campaign_untried_print(out, campaign, printer->volume == CAMPAIGN_LOUD);
+    if (campaign_is_loud(printer) && campaign_conclude(campaign).verdict != CAMPAIGN_VERDICT_VIOLATED) {
+        campaign_untried_print(out, campaign, true);
     }
     if (campaign->options && campaign_plan_is_native(&campaign->options->plan)) {
         fputs("native runs: real processes in real time, so a seed does not repeat\n", out);

@@ -20,13 +20,18 @@ struct campaign_printer {
     const char *file; /* The file named last. */
     bool is_explaining; /* Omit the pointer to `explain`. */
     bool is_brief; /* Print only failures in full: see brief.h. */
-    bool is_short; /* The console's default layout: see short_layout.h. */
-    const struct campaign_failure *last; /* With is_short: the failure that `last` stands for, or NULL. */
-    bool is_replaying; /* With is_short: omit the pointer to `replay`. */
-    bool has_drawn; /* With is_short: omit the pointer to --html. */
-    bool is_ci_log; /* Say what was checked, and omit the counts of Faultline's own reads. */
+    const struct campaign_failure *last; /* The failure that `last` stands for, or NULL. */
+    bool is_replaying; /* Omit the pointer to `replay`. */
+    bool has_drawn; /* Omit the pointer to --html. */
 };
 
+/* The console has two layouts: that of -v, and the default one of short_layout.h. */
+static inline bool campaign_is_loud(const struct campaign_printer *printer)
+{
+    return printer->volume == CAMPAIGN_LOUD;
+}
+/* The log of a CI job is read on another machine, where `last` means nothing. */
+bool campaign_is_in_ci(void);
 /* Colour is for terminals, and for those who have not said NO_COLOR. */
 bool campaign_wants_colour(FILE *out);
 /* The word in its colour, indented and padded. */

@@ -58,12 +58,12 @@ static void print_steps(FILE *out, const char *indent, const struct campaign_tal
 }
 
 void campaign_recoveries_print(FILE *out, const char *indent, const struct campaign_tally *tally,
-                               bool lists_steps, bool is_short)
+                               bool is_verbose)
 {
     struct campaign_recovery all[CAMPAIGN_RECOVERIES_MAX];
     size_t count = campaign_recoveries_of(tally, all);
 
-    const char *heading = is_short ? "points interrupted: " : "steps interrupted: ";
+    const char *heading = is_verbose ? "steps interrupted: " : "points interrupted: ";
     size_t listed = 0;
     for (const struct campaign_recovery *one = all; one < all + count; one++) {
         if (one->step_count > 0) {
@@ -75,7 +75,7 @@ void campaign_recoveries_print(FILE *out, const char *indent, const struct campa
     fputs(listed > 0 ? "\n" : "", out);
 
     /* A fuzz campaign names these in its line of what it has not tried. */
-    bool is_summarised = is_short && campaign_has_inventory(tally, 1);
+    bool is_summarised = !is_verbose && campaign_has_inventory(tally, 1);
     listed = 0;
     for (const struct campaign_recovery *one = all; one < all + count && !is_summarised; one++) {
         if (one->step_count == 0) {
@@ -86,7 +86,7 @@ void campaign_recoveries_print(FILE *out, const char *indent, const struct campa
     }
     fputs(listed > 0 ? "\n" : "", out);
 
-    for (size_t slot = 0; lists_steps && slot < count; slot++) {
+    for (size_t slot = 0; is_verbose && slot < count; slot++) {
         print_steps(out, indent, tally, &all[slot]);
     }
 }

@@ -20,6 +20,6 @@ size_t campaign_recoveries_of(const struct campaign_tally *tally,
                               struct campaign_recovery out[CAMPAIGN_RECOVERIES_MAX]);
 /* Prints nothing if no run has named a recovery. */
 void campaign_recoveries_print(FILE *out, const char *indent, const struct campaign_tally *tally,
-                               bool lists_steps, bool is_short);
+                               bool is_verbose);
 
 #endif

@@ -92,7 +92,8 @@ void campaign_short_print_failure(const struct campaign_printer *printer,
 
     if (failure == printer->last) {
         print_commands(out, printer, &steps, failure->event_count > 0 && !printer->has_drawn);
-    } else {
+    }
+    if (failure != printer->last || campaign_is_in_ci()) {
         fputs("replay it with\n  ", out);
         campaign_step_print(out, steps.items, false);
         fputc('\n', out);

@@ -1,7 +1,7 @@
 /* The console's default layout, which aims at 10 lines for a pass and 24 for one failure.
  *
  * Its first line says what was tested and how, and its last gives the verdict. A failure ends with at most four commands,
- * which call it `last`. Of the rest of the full layout, it keeps warnings, and exemptions that weakened a check.
+ * which call it `last`. Of the rest of the layout of -v, it keeps warnings, and exemptions that weakened a check.
  *
  * print.c lays out both. This module decides what the short one omits, and prints the lines that only it has. */
 /* SPDX-License-Identifier: Apache-2.0 */

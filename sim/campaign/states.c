@@ -7,9 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { UNREACHED_LINES_MAX = 12 };
-
-void campaign_states_print(FILE *out, const char *indent, const struct campaign_tally *tally, bool lists_all)
+void campaign_states_print(FILE *out, const char *indent, const struct campaign_tally *tally)
 {
     size_t total = 0;
     size_t reached = 0;
@@ -22,22 +20,14 @@ void campaign_states_print(FILE *out, const char *indent, const struct campaign_
         return;
     }
     fprintf(out, "%srare states: %zu of %zu reached\n", indent, reached, total);
-    if (tally->violated > 0 && !lists_all) {
-        return; /* The finding follows, and belongs on the first screen. */
-    }
-    size_t listed = 0;
     state = NULL;
     while (campaign_evidence_next(tally, CHECK_EVIDENCE_STATE, &state)) {
         const char *name = state->subject;
         uint64_t runs = state->count;
-        if (runs == 0 && (lists_all || listed < UNREACHED_LINES_MAX)) {
+        if (runs == 0) {
             fprintf(out, "%s  never: %s\n", indent, name);
-            listed++;
-        } else if (lists_all) {
+        } else {
             fprintf(out, "%s  %" PRIu64 " run%s: %s\n", indent, runs, runs == 1 ? "" : "s", name);
         }
-    }
-    if (reached + listed < total) {
-        fprintf(out, "%s  and %zu more; -v lists all\n", indent, total - reached - listed);
     }
 }

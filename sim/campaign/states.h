@@ -7,8 +7,7 @@
 
 #include <stdio.h>
 
-/* Lists the states that no run reached, or all with their numbers of runs. Prints nothing if there are no states,
- * and only their count after a violation, unless it lists all. */
-void campaign_states_print(FILE *out, const char *indent, const struct campaign_tally *tally, bool lists_all);
+/* Lists the states with their numbers of runs, for -v. Prints nothing if there are none. */
+void campaign_states_print(FILE *out, const char *indent, const struct campaign_tally *tally);
 
 #endif

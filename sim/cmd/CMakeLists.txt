@@ -44,7 +44,6 @@ target_sources(faultline PRIVATE
     inspect.c
     job.c
     last.c
-    layout.c
     left_out.c
     line.c
     list.c

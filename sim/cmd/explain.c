@@ -20,7 +20,6 @@
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/last.h"
-#include "sim/cmd/layout.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/recorded.h"
 #include "sim/explain/experiments.h"
@@ -151,7 +150,6 @@ static int explain_failure(const struct explaining *command, struct campaign_tal
     if (!command->is_markdown) {
         const struct campaign_printer printer = {.out = stdout,
                                                  .has_colour = campaign_wants_colour(stdout),
-                                                 .is_short = cmd_layout_is_short(),
                                                  .last = is_last ? failure : NULL,
                                                  .is_explaining = true};
         campaign_print_failure(&printer, run.plan, tally, failure);

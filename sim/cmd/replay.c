@@ -35,7 +35,6 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/last.h"
-#include "sim/cmd/layout.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/prompt/prompt.h"
@@ -194,7 +193,7 @@ static void print_head(const struct replay *replay, const struct campaign_unit *
 {
     fprintf(replay->printer.out, "scenario \"%s\", seed %" PRIu64 "\n", unit->scenario->name,
             replay->plan.options.seed_first);
-    if (replay->printer.is_short) {
+    if (!replay->is_loud) {
         campaign_heading_print(&replay->plan.options, unit->scenario, replay->printer.out);
     }
 }
@@ -501,7 +500,7 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
     if (replay->plan.options.plant) {
         fprintf(out, "%s\n", outcome->error[0] != '\0' ? outcome->error : "nothing was planted");
     }
-    if (replay->printer.is_short && campaign_checkers_disabled(outcome->checkers) == 0) {
+    if (!replay->is_loud && campaign_checkers_disabled(outcome->checkers) == 0) {
         campaign_checked_print(out, tally, 1);
     } else {
         campaign_checkers_print_as(out, outcome->checkers, replay->is_loud);
@@ -509,7 +508,7 @@ static void print_held(struct replay *replay, const struct campaign_unit *unit,
     if (replay->is_loud) {
         campaign_operations_print(out, "", tally);
     }
-    if (replay->printer.is_short) {
+    if (!replay->is_loud) {
         campaign_limits_print_short(out, tally, 1, true);
     } else {
         campaign_limits_print(out, tally, 1);
@@ -710,7 +709,7 @@ static int replay_all(struct replay *replay)
     if (status != CMD_WRONG) {
         cmd_added_programs_warn("replay");
     }
-    if (replay->printer.has_drawn && replay->printer.is_short) {
+    if (replay->printer.has_drawn && !replay->is_loud) {
         (void)fflush(stdout);
         fprintf(stderr, "%s: written; open it in a browser\n", replay->html);
     }
@@ -866,7 +865,7 @@ int cmd_replay(struct cmd_line *line)
         }
         replay->printer =
             (struct campaign_printer){.out = stdout, .has_colour = campaign_wants_colour(stdout)};
-        replay->printer.is_short = !replay->is_loud && cmd_layout_is_short();
+        replay->printer.volume = replay->is_loud ? CAMPAIGN_LOUD : CAMPAIGN_NORMAL;
         replay->printer.is_replaying = true;
         if (cmd_plan_use_core(&replay->plan, "replay")) {
             status = replay_any(replay);

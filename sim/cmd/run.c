@@ -26,7 +26,6 @@
 #include "sim/cmd/folder.h"
 #include "sim/cmd/guesses.h"
 #include "sim/cmd/last.h"
-#include "sim/cmd/layout.h"
 #include "sim/cmd/left_out.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/request.h"
@@ -54,7 +53,7 @@ static void on_scenario(void *context, const struct campaign *campaign, const st
     bool is_in_advice = campaign_is_setting(tally) && campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD &&
                         run->printer.volume != CAMPAIGN_LOUD;
     if (!run->command->print && !run->files.tap && !is_in_advice && !campaign_failures_wait(&run->printer, campaign)) {
-        run->printer.last = run->printer.is_short ? cmd_last_remember_scenario(campaign, tally) : NULL;
+        run->printer.last = campaign_is_loud(&run->printer) ? NULL : cmd_last_remember_scenario(campaign, tally);
         campaign_print_scenario(&run->printer, campaign, tally);
     }
 }
@@ -333,8 +332,6 @@ static void prepare(struct run *run)
     run->printer.has_colour = campaign_wants_colour(stdout);
     run->printer.with_demands = run->command->kind == CAMPAIGN_EXPERIMENTS;
     run->printer.is_brief = run->printer.is_brief && run->printer.volume != CAMPAIGN_LOUD;
-    run->printer.is_short = run->printer.volume != CAMPAIGN_LOUD && cmd_layout_is_short();
-    run->printer.is_ci_log = run->printer.volume != CAMPAIGN_LOUD && cmd_layout_is_ci_log();
     campaign_progress_init(&run->progress, stderr);
     if (run->printer.volume == CAMPAIGN_QUIET) {
         run->progress.interval_ns = 0;
@@ -343,7 +340,7 @@ static void prepare(struct run *run)
     run->campaign.with_events = true;
     bool has_files = run->db_path || run->figures_path || run->files.json || run->files.html ||
                      run->files.junit || run->files.tap || getenv("GITHUB_ACTIONS");
-    run->campaign.shows_each_finding_once = run->printer.is_short && !has_files;
+    run->campaign.shows_each_finding_once = !campaign_is_loud(&run->printer) && !has_files;
     run->campaign.context = run;
     run->campaign.scenario_done = on_scenario;
     run->campaign.progress = on_progress;
@@ -534,7 +531,7 @@ static int run_campaign(struct run *run)
         cmd_sweep_choose_changes(run);
     }
     bool has_own_opening = run->command->print || run->printer.is_brief || run->files.tap || sweeps_description(run);
-    run->lacks_subject = run->printer.is_short && run->printer.volume == CAMPAIGN_NORMAL && !has_own_opening;
+    run->lacks_subject = run->printer.volume == CAMPAIGN_NORMAL && !has_own_opening;
     if (run->campaign.sure_most > 0 && !make_sure(run, error)) {
         return refuse(run, error);
     }

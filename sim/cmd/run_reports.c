@@ -209,26 +209,19 @@ static void print_conclusion(const struct run *run, const struct campaign *campa
     (void)fflush(stdout);
 }
 
-/* The short layout ends with the verdict. The full one keeps the released order, which programs may rely on. */
 static void print_ending(struct run *run, const struct campaign *campaign)
 {
-    bool is_short = run->printer.is_short;
-    if (!is_short) {
-        campaign_print_sum(&run->printer, campaign);
-    }
     if (run->sure.most > 0) {
         cmd_sure_print(&run->sure, campaign, stdout);
     }
-    if (run->command->says_speed && run->printer.volume != CAMPAIGN_QUIET && !is_short) {
+    if (run->command->says_speed && campaign_is_loud(&run->printer)) {
         print_speed(campaign);
     }
     if (run->files.trend) {
         putchar('\n');
         report_trend_print(run->files.trend, stdout);
     }
-    if (is_short) {
-        campaign_print_sum(&run->printer, campaign);
-    }
+    campaign_print_sum(&run->printer, campaign);
     print_conclusion(run, campaign);
 }
 

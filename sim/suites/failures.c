@@ -103,7 +103,7 @@ void test_print_next_steps(FILE *out, const struct test_result *result, const st
         print_step(out, "repeat it:", campaign_step_of(&steps, CAMPAIGN_STEP_REPLAY), true);
         print_step(out, "debug it:", campaign_step_of(&steps, CAMPAIGN_STEP_DEBUG), true);
     }
-    if (!is_stored || !result->test->run.printer.is_short) {
+    if (!is_stored || campaign_is_loud(&result->test->run.printer) || campaign_is_in_ci()) {
         print_step(out, "in full:", campaign_step_of(&steps, CAMPAIGN_STEP_REPLAY), false);
     }
     campaign_steps_release(&steps);
@@ -194,7 +194,7 @@ static void print_portable(const struct failure *failure, const char *hold)
     test_print_rerun(campaign_text_open(&stream), test, &rerun);
     char *command = campaign_text_close(&stream);
 
-    if (!test->run.printer.is_short) {
+    if (campaign_is_loud(&test->run.printer) || campaign_is_in_ci()) {
         fprintf(failure->out, "any checkout: %s\n", command);
     }
     if (failure->is_first) {

@@ -5,7 +5,6 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
 . "$here/../helpers.sh"
-unset CI FAULTLINE_OUTPUT
 export XDG_CACHE_HOME="$work/cache"
 first=${FAULTLINE_LAW_SEED:-1}
 range_count=3

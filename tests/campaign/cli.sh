@@ -11,7 +11,6 @@ trap 'rm -rf "$work"' EXIT
 # Replay lines say "faultline" only if that name finds this program.
 ln -s "$program" "$work/faultline"
 PATH=$work:$PATH
-export FAULTLINE_OUTPUT=full
 
 # try WORD…: what the program says to standard output and error, and its status.
 try() {

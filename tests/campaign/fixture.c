@@ -73,7 +73,7 @@ char *fixture_print(struct fixture *fixture, size_t tally)
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
     assert(out);
-    struct campaign_printer printer = {.out = out, .volume = CAMPAIGN_NORMAL};
+    struct campaign_printer printer = {.out = out, .volume = CAMPAIGN_LOUD};
     campaign_print_scenario(&printer, &fixture->campaign, &fixture->campaign.tallies[tally]);
     (void)fclose(out);
     hide_path(fixture, text);

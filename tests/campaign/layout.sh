@@ -6,7 +6,6 @@ set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
-unset CI FAULTLINE_OUTPUT
 export XDG_CACHE_HOME="$work/cache"
 
 fits() { [ "$(fold -w 100 out | wc -l)" -le "$1" ] || fail "more than $1 lines"; }
@@ -73,20 +72,19 @@ test_case "a run that differs from the last failure is not called that"
 gives 1 ' replay fails.lua --seed 2' replay last --seed 2
 is "the commands" "" "$(commands)"
 
-test_case "CI, -v and FAULTLINE_OUTPUT keep the portable line and the details"
-for way in CI=true FAULTLINE_OUTPUT=full -v; do
-    (
-        case $way in -v) set -- -v ;; *) export "${way?}" && set -- ;; esac
-        gives 1 ' replay fails.lua --seed 1 --scenario first$' run fails.lua --seeds 1 "$@"
-        has '^checkers: '
-        has '^new findings'
-        is "the commands" "" "$(commands)"
-    )
-done
-(export CI=true FAULTLINE_OUTPUT=short && gives 1 ' replay last$' run fails.lua --seeds 1)
-(export FAULTLINE_OUTPUT=ful && gives 0 'FAULTLINE_OUTPUT is ignored' run holds.lua --seeds 1)
+test_case "-v has the portable line and the details"
+gives 1 ' replay fails.lua --seed 1 --scenario first$' run fails.lua --seeds 1 -v
+has '^checkers: '
+has '^new findings'
+is "the commands" "" "$(commands)"
 
-test_case "so does a failure that cannot be stored"
+test_case "CI adds the portable line to the default layout, and nothing else"
+gives 1 ' replay last$' run fails.lua --seeds 1
+mv out default
+command_gives 1 ' replay fails.lua --seed 1 --scenario first$' env CI=true "$faultline" run fails.lua --seeds 1
+sed '/^replay it with$/,+1d' out | cmp - default || fail "the layouts differ"
+
+test_case "a failure that cannot be stored has the portable line"
 (export XDG_CACHE_HOME="$work/holds.lua" && gives 1 ' replay fails.lua --seed 1' run fails.lua --seeds 1)
 
 test_case "-v explains each step of a member's start"

@@ -95,7 +95,7 @@ CASES = [
 
 
 def call(folder, words, **variables):
-    environment = {name: value for name, value in os.environ.items() if name not in ("FAULTLINE_OUTPUT", "CI")}
+    environment = {name: value for name, value in os.environ.items() if name != "CI"}
     environment.update(XDG_CACHE_HOME=str(folder), **variables)
     done = subprocess.run([PROGRAM, *words.split()], capture_output=True, text=True, check=False, cwd=folder,
                           env=environment)
@@ -121,7 +121,7 @@ def reports_of(case, folder):
     gate = "--against base.db --max-regression 10" if case.baseline else ""
     results = {
         "console": call(folder, f"{command} --json r.json --junit r.xml --html r.html --db r.db"),
-        "full": call(folder, command, FAULTLINE_OUTPUT="full"),
+        "full": call(folder, command + ["-v"]),
         "github": call(folder, command, GITHUB_ACTIONS="true", GITHUB_STEP_SUMMARY="summary.md"),
         "stored": call(folder, f"report r.db {gate} -o stored.xml"),
     }

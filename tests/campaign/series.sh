@@ -119,7 +119,7 @@ experiment "bounds" {
   },
 }
 END
-FAULTLINE_OUTPUT=short gives 0 '^  held  *bounds .case=inside' sweep bounds.lua --html bounds.html --jobs 1
+gives 0 '^  held  *bounds .case=inside' sweep bounds.lua --html bounds.html --jobs 1
 has '^  undecided  *bounds .case=chance'
 has '^  known  *bounds .case=explained'
 has 'case=chance.*<td class="open">undecided' bounds.html

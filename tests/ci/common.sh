@@ -5,7 +5,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 root=${here%/tests/*}
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
-unset FAULTLINE_OUTPUT CI GITHUB_ACTIONS GITHUB_EVENT_NAME CI_PIPELINE_SOURCE
+unset GITHUB_ACTIONS GITHUB_EVENT_NAME CI_PIPELINE_SOURCE
 mkdir bin
 ln -s "$faultline" bin/faultline
 export XDG_CACHE_HOME="$work/cache" PATH="$work/bin:$PATH"

@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../server/common.sh"
-unset FAULTLINE_OUTPUT CI
 cp -r "$here"/operators/* .
 echo 'scenario "idle" { seeds = 1, run = function() end }' >idle.lua
 set -- --server etcd --server-binary "$etcd"

@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/cluster/common.sh
 . "$(dirname "$0")/common.sh"
-unset FAULTLINE_OUTPUT CI
 cp "$here"/operators/*.* .
 
 # flowing PATTERN: the output has this text, wherever its lines break.

@@ -3,7 +3,6 @@
 # Shared by the tests that write logs of etcd, and read the diagnosis.
 # shellcheck source=tests/cluster/common.sh
 . "$(dirname "$0")/common.sh"
-unset FAULTLINE_OUTPUT CI
 echo 'scenario "idle" { seeds = 1, run = function() end }' >idle.lua
 
 # reads STATUS PATTERN ARGUMENT…: the output has the pattern, wherever its lines break.

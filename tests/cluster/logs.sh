@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/cluster/common.sh
 . "$(dirname "$0")/common.sh"
-unset FAULTLINE_OUTPUT CI
 cp "$here"/operators/etcd.log .
 
 # [only=FILTER] reads STATUS PATTERN FILE…: the output has the pattern, wherever its lines break.

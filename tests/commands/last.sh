@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/campaign/timeline/common.sh
 . "$(dirname "$0")/../campaign/timeline/common.sh"
-unset CI FAULTLINE_OUTPUT
 inputs=$here/inputs
 cat >mine.lua <<'END'
 local word = param("word", "none")

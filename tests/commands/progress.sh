@@ -5,7 +5,6 @@ set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
-unset CI FAULTLINE_OUTPUT
 export XDG_CACHE_HOME="$work/cache"
 
 # on_terminal ARGUMENT…: each state of the progress line becomes a line of `out`.

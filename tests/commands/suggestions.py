@@ -96,7 +96,7 @@ def new_folder(name):
 
 
 def environment_for(layout):
-    environment = {name: value for name, value in os.environ.items() if name not in ("CI", "FAULTLINE_OUTPUT")}
+    environment = {name: value for name, value in os.environ.items() if name != "CI"}
     folders = [folder for folder in os.environ["PATH"].split(":") if not Path(folder, "faultline").exists()]
     return environment | {"PATH": ":".join(folders)} | ({"CI": "true"} if layout == "full" else {})
 

@@ -49,7 +49,6 @@ gives 0 'both builds have the same bytes' run case.lua --jobs 1 --server d.lua -
 
 test_case "the default layout gives the line that accepts a difference, and only commands that help"
 in_default_layout() (
-    unset CI FAULTLINE_OUTPUT
     on_both 1 '^  .scenario: .*] expect: the builds differ: get: outcome$' run case.lua --jobs 1
 )
 write 'if begin_step(1) then observe("get", "k", pick(1, 2)) end'

@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/cores/common.sh
 . "$(dirname "$0")/common.sh"
-unset FAULTLINE_OUTPUT CI
 build -O1 "$here/small_raft.c"
 swarm=$root/scenarios/swarm
 

@@ -7,7 +7,6 @@ set -eu
 chromium --version >/dev/null 2>&1 || skip "there is no working chromium"
 "$etcd" --version | grep -q 'Version: 3\.4\.23' || skip "needs etcd 3.4.23"
 
-unset CI FAULTLINE_OUTPUT
 on_etcd 1 '^on etcd 3\.4\.23$' replay "$root/scenarios/servers/etcd/renewal-by-deposed-leader.lua" --seed 1 --html run.html
 marked_count=$(grep -c '^> .* ← ' out)
 { echo "<script>" && cat "$here/page.js" && echo "</script>"; } >>run.html

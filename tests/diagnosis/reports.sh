@@ -38,7 +38,6 @@ lacks '<b>&' run.xml
 lacks '<b>&' run.html
 
 test_case "headings name declared quorums"
-unset CI FAULTLINE_OUTPUT
 quorums='elect=3; commit=1'
 echo 'scenario "x" { run = function(c) c:await_healthy() expect(false) end }' >plain.lua
 gives 1 "^plain.lua on the built-in core with the quorums \"$quorums\"" run plain.lua --seed 1 --quorums "$quorums"

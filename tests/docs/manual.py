@@ -121,7 +121,7 @@ class Session:
         self.executed = self.skipped = 0
         folders = [program_folder, *sorted(ROOT.glob("build/servers/*/usr/bin")), os.environ["PATH"]]
         self.environment = {**os.environ, "PATH": ":".join(map(str, folders))}
-        for name in ("CI", "FAULTLINE_OUTPUT", "GITHUB_ACTIONS", "MAKEFLAGS", "MAKELEVEL"):  # These add lines.
+        for name in ("CI", "GITHUB_ACTIONS", "MAKEFLAGS", "MAKELEVEL"):  # These add lines.
             self.environment.pop(name, None)
 
     def start_as_newcomer(self, program: Path) -> None:

@@ -52,7 +52,7 @@ others() {
 
     test_case "a CI log leaves those counts to -v"
     (
-        export CI=true FAULTLINE_OUTPUT=
+        export CI=true
         gives 0 '^checked: .*leases' run case.lua --server driver.lua
         lacks 'leases with keys'
         gives 0 '^leases with keys: 3' run case.lua --server driver.lua -v

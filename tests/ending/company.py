@@ -25,7 +25,7 @@ ROW = re.compile(r"^  (held|violated|not judged|wrong) +(.*?)  \(\d+ seeds?", re
 
 def faultline(*arguments):
     result = subprocess.run([PROGRAM, *map(str, arguments)], capture_output=True, text=True, check=False,
-                            env=os.environ | {"FAULTLINE_OUTPUT": "full", "XDG_CACHE_HOME": os.getcwd()})
+                            env=os.environ | {"XDG_CACHE_HOME": os.getcwd()})
     assert result.returncode in range(4), f"{arguments}: status {result.returncode}\n{result.stderr}"
     return result
 

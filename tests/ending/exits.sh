@@ -10,7 +10,6 @@ else
     # shellcheck source=tests/helpers.sh
     . "$here/../helpers.sh"
 fi
-unset CI FAULTLINE_OUTPUT
 export XDG_CACHE_HOME="$work/cache"
 words='commit is out of range'
 if [ "$2" = etcd ]; then

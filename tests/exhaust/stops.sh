@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/exhaust/common.sh
 . "$(dirname "$0")/common.sh"
-unset FAULTLINE_OUTPUT CI
 write_scenario 'c:await_healthy() c:explore() c:client():put("first1", "v") sleep(1)' 'cluster = { members = 1 },'
 
 test_case "a server that the signal ends survives, as does one that ignores it"

@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/exhaust/common.sh
 . "$(dirname "$0")/common.sh"
-unset FAULTLINE_OUTPUT CI
 "$2" -o appender "$here/appender.c"
 write_scenario 'c:app { "appender", param("flaw", "none") } sleep(1)'
 set -- case.lua --program ./appender --jobs 1

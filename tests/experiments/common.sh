@@ -7,7 +7,7 @@ compiler=$2
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 [ -x /usr/bin/python3 ] || skip "needs /usr/bin/python3"
-unset FAULTLINE_OUTPUT CI PYTHONDONTWRITEBYTECODE
+unset PYTHONDONTWRITEBYTECODE
 export XDG_CACHE_HOME="$work/.cache"
 umask 022
 cp "$here"/*.lua .

@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/helpers.sh
 . "$(dirname "$0")/../helpers.sh"
-unset CI FAULTLINE_OUTPUT
 gives 0 'bootstrap.lua, follower.lua' init --example failures
 
 test_case "the examples ask what the target offers only for a driver, and run the same statements"

@@ -28,8 +28,8 @@ for name in $for_tools $for_downloads $for_tests; do
     # shellcheck disable=SC2154 # The line above sets it.
     [ -z "$value" ] || set -- "$name=$value" "$@"
 done
-# The layout is that of helpers.sh, which not all tests use. No test may depend on the boots in the user's cache.
-set -- env -i LANG=C.UTF-8 TERM=xterm PYTHONDONTWRITEBYTECODE=1 FAULTLINE_OUTPUT=full FAULTLINE_PROGRESS=0 FAULTLINE_BOOT_CACHE=0 "$@"
+# No test may depend on the boots in the user's cache.
+set -- env -i LANG=C.UTF-8 TERM=xterm PYTHONDONTWRITEBYTECODE=1 FAULTLINE_PROGRESS=0 FAULTLINE_BOOT_CACHE=0 "$@"
 
 status=0
 "$@" || status=$?

@@ -5,7 +5,6 @@
 set -eu
 # shellcheck source=tests/inventory/common.sh
 . "$(dirname "$0")/common.sh"
-export FAULTLINE_OUTPUT=short
 
 # remedy NAME: prints how the JSON report says to enable it.
 remedy() {

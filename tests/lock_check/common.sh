@@ -6,7 +6,6 @@ root=${here%/tests/*}
 [ "$(uname -m)" = x86_64 ] || { echo "skipped: applications need x86-64"; exit 77; }
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
-unset FAULTLINE_OUTPUT CI
 export XDG_CACHE_HOME="$work/cache"
 cp "$here/store_driver.lua" .
 "$2" -o store "$here/store.c"

@@ -7,7 +7,6 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 requires python3
-unset FAULTLINE_OUTPUT CI
 export XDG_CACHE_HOME="$work/cache"
 
 test_case "the longest fault is the longest that the scenario has seen"
@@ -37,7 +36,6 @@ gives 0 '^a lease with a TTL of [4-8] s expired at least [12][0-9] s late' "$@" 
 lacks 'leases with keys\|latest expiry'
 
 test_case "punctual ones do not"
-export FAULTLINE_OUTPUT=full
 gives 0 '^latest expiry: no read saw a lease 1 s after its TTL$' "$@" -v
 has '^leases with keys: '
 has "note: the driver's grant asks no server"

@@ -5,7 +5,6 @@ set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../server/common.sh"
 requires python3
-unset FAULTLINE_OUTPUT CI
 export XDG_CACHE_HOME="$work/cache"
 mkdir src
 cp "$here/lead.py" src

@@ -4,7 +4,6 @@
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../server/common.sh"
 requires python3
-unset FAULTLINE_OUTPUT CI
 export XDG_CACHE_HOME="$work/cache"
 mkdir src
 cp "$here/service.py" src

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Mutation test: apply each mutant to the built-in core and check that it is detected.
 # README.md describes the options and the file format.
-export FAULTLINE_OUTPUT=full # It has the replay line.
+export CI=true # The output then has the replay line.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 here=$root/tests/mutants

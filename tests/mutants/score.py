@@ -45,7 +45,7 @@ def session_seconds(session):
 def run_campaign(command: list[str], folder: Path, budget: float, **variables: str) -> tuple[int | None, float, str]:
     """Returns the exit status (None if the budget ran out), the CPU-seconds and the output."""
     log = folder / "fuzz.log"
-    environment = dict(os.environ, FAULTLINE_OUTPUT="full", **variables)
+    environment = dict(os.environ, CI="true", **variables)
     with log.open("w") as out:
         process = subprocess.Popen(command, cwd=folder, env=environment, stdout=out, stderr=out, start_new_session=True,
                                    preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES)))

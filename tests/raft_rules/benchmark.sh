@@ -14,7 +14,7 @@ fuzzes() {
 
 test_case "the example ends with its cause"
 gives 0 . init kv --example replicated
-FAULTLINE_OUTPUT=short gives 1 "^rule:  count copies only for an entry of the current term (figure 8)$" \
+gives 1 "^rule:  count copies only for an entry of the current term (figure 8)$" \
     fuzz --server kv/driver.lua --fail-fast --jobs 1
 has '^cause: m., leader of term .*, committed entry .* because a majority had it. No majority had an entry of term'
 has 'sends AppendEntries(term .*, after entry'

@@ -6,7 +6,6 @@ set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/common.sh"
 install_build
-unset CI FAULTLINE_OUTPUT
 export XDG_CACHE_HOME="$work/cache"
 PATH=$PATH:$(dirname "$etcd") # In place of `server --get etcd`, the application's second command.
 

@@ -12,7 +12,6 @@ fi
 mkdir -p tools/bin project/.git
 ln -s "$faultline" tools/bin/faultline
 export XDG_CACHE_HOME="$work/cache" PATH="$work/tools/bin:$PATH"
-unset CI FAULTLINE_OUTPUT
 cd project || exit
 
 # needs COMMAND…: skips the test unless it succeeds.

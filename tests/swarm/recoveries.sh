@@ -6,7 +6,6 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 [ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
-unset FAULTLINE_OUTPUT CI
 cp "$root/tests/server/drivers/quorum_driver.lua" "$root/tests/exhaust/store_driver.lua" .
 "$2" -o echo "$root/tests/server/drivers/echo.c"
 sed 's/"first1"/"sequence"/' "$root/tests/exhaust/store.c" >store.c

@@ -51,7 +51,7 @@ gives 1 'm2  *receives "damson plum" in {"type": "rumour"' replay long.lua "$@"
 
 test_case "a missing sync shows as such, once, and without addresses"
 "$faultline" init --example server >out
-FAULTLINE_OUTPUT=short gives 1 'm1  *acknowledges ".*": written but not synced on m1' \
+gives 1 'm1  *acknowledges ".*": written but not synced on m1' \
     fuzz --server driver.lua --server-args=--no-sync --fail-fast --jobs 1 --html report.html
 has 'm1  *loses /data/[a-z0-9]*, with ".*": the power loss undoes its unsynced name'
 has '^warning: a write was acknowledged before any member had synced'
@@ -102,5 +102,5 @@ test_case "the core's read names the member that answered"
 gives 1 'get "color" (serializable) ← ok, "red", .*, from m[123]$' run first.lua --seed 1
 
 test_case "a failure's short report keeps the warning about an unused parameter"
-FAULTLINE_OUTPUT=short gives 1 '^unused input: --param' run first.lua --seed 1 --param read=quorum
+gives 1 '^unused input: --param' run first.lua --seed 1 --param read=quorum
 finish

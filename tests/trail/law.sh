@@ -7,5 +7,5 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../helpers.sh"
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
 cp "$here/copier.py" .
-command_gives 0 '^seed ' env FAULTLINE_OUTPUT=full python3 -B "$here/law.py" "$faultline"
+command_gives 0 '^seed ' python3 -B "$here/law.py" "$faultline"
 finish

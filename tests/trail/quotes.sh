@@ -59,7 +59,7 @@ gives 1 'found #keys = ' run holder-gives-up.lua --fail-fast --jobs 1
 is "holders" $((10 - $(sed -n 's/^expect.*found #keys = \([0-9]*\).*/\1/p' out))) "$(grep -c ' cli#[0-9]*  *gives up lease' out)"
 
 test_case "a serializable read says so, and a replay names its page"
-FAULTLINE_OUTPUT=short gives 1 'get "color" (serializable) ← ' replay first.lua --seed 1 --html page.html
+gives 1 'get "color" (serializable) ← ' replay first.lua --seed 1 --html page.html
 has '^page.html: written'
 lacks 'draw it'
 

@@ -10,7 +10,7 @@ import termios
 width = int(os.environ.get("WIDTH", 80))
 outer, inner = pty.openpty()
 termios.tcsetwinsize(inner, (24, width))
-environment = dict(os.environ, FAULTLINE_OUTPUT="short", PATH=os.path.dirname(sys.argv[1]) + ":" + os.environ["PATH"])
+environment = dict(os.environ, PATH=os.path.dirname(sys.argv[1]) + ":" + os.environ["PATH"])
 process = subprocess.Popen(["faultline", *sys.argv[2:]], stdout=inner, stderr=inner, env=environment)
 os.close(inner)
 

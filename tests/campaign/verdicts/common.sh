@@ -7,7 +7,6 @@ compiler=$2
 [ "$(uname -m)" = x86_64 ] || { echo "skipped: programs need x86-64"; exit 77; }
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
-unset FAULTLINE_OUTPUT CI
 export XDG_CACHE_HOME="$work/cache"
 cp "$root/tests/ending/kv_driver.lua" .
 

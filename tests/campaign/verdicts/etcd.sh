@@ -5,7 +5,6 @@
 set -eu
 # shellcheck source=tests/server/common.sh
 . "$(dirname "$0")/../../server/common.sh"
-unset FAULTLINE_OUTPUT CI
 export XDG_CACHE_HOME="$work/cache"
 gives 0 app.lua init --example app
 cp "$root/tests/lock_check/released_example.lua" app.lua

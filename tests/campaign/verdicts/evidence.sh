@@ -4,7 +4,6 @@
 set -eu
 # shellcheck source=tests/helpers.sh
 . "$(dirname "$0")/../../helpers.sh"
-unset FAULTLINE_OUTPUT
 
 # strictly STATUS PATTERN BODY [OPTIONS [PRELUDE]]: the body begins in line 3.
 strictly() {
@@ -98,11 +97,11 @@ cat >open.lua <<'END'
 experiment "e" { seeds = 1, run = function() record("x", 3) end, expect = { { of = "x", stat = "mean", max = 1 } } }
 END
 echo 'scenario "s" { seeds = 2, run = function(c) c:await_leader() not_tested("it", "why") end }' >untested.lua
-for layout in short full; do
-    test_case "no row says held without a decision, in the $layout layout"
-    FAULTLINE_OUTPUT=$layout gives 0 '^  undecided  *e ' sweep open.lua --jobs 1
+for layout in "" -v; do
+    test_case "no row says held without a decision, in the layout ${layout:-by default}"
+    gives 0 '^  undecided  *e ' sweep open.lua --jobs 1 $layout
     has '^undecided: .*--strict'
-    FAULTLINE_OUTPUT=$layout gives 0 '^  not tested  *s ' run untested.lua --jobs 1
+    gives 0 '^  not tested  *s ' run untested.lua --jobs 1 $layout
 done
 gives 1 violated sweep open.lua --jobs 1 --strict
 

@@ -135,7 +135,7 @@ ends 1 run app.lua --program ./ticket --exhaust crash --seeds 1 --jobs 1 --param
 test_case "applications without a server hold under each default fault"
 for count in 1 2; do
     inputs several "for _ = 1, $count do local app = c:app { 'ticket' }; app:on('^issued', function() end) end; sleep(20*s)"
-    FAULTLINE_OUTPUT=full gives 0 '^faults injected' fuzz several.lua --program ./ticket --seeds 25 --jobs 1
+    gives 0 '^faults injected' fuzz several.lua --program ./ticket --seeds 25 --jobs 1
 done
 for kind in crash power_off pause slow skew isolate partition cut disk_stall; do
     has "^faults injected:.* $kind\(,\|;\|$\)"

@@ -16,7 +16,7 @@ has '[0-9]s  .*DEL faultlinekey.* ← '
 gives 1 'first boot: delete on m' replay last -v
 gives 1 'stopped serving' server d.lua
 lacks 'use another request'
-FAULTLINE_OUTPUT=short gives 1 'as a repeat of the first boot$' fuzz --server d.lua --seeds 1 --jobs 1
+gives 1 'as a repeat of the first boot$' fuzz --server d.lua --seeds 1 --jobs 1
 lacks 'needs ten seeds'
 
 test_case "accepting that finding does not let the scenario pass"

@@ -27,7 +27,7 @@ done
 
 test_case "another field is another reply, and unlearned replies share a warning"
 body='expect(cli:put("k", "v")); expect(not cli:put("odd", "v")); expect(not cli:put("even", "v"))'
-FAULTLINE_OUTPUT=short plays 0 "^warning: .*stored = 'OK {\"[78]\":#}'.*-v lists [1-9] more" "$body"
+plays 0 "^warning: .*stored = 'OK {\"[78]\":#}'.*-v lists [1-9] more" "$body"
 is "warnings" 1 "$(grep -c unlearned out)"
 rpc '' "replies = { refused = { 'OK {\"7\":#}', 'OK {\"8\":1}' } }"
 plays 0 '1 held' "$body"

@@ -66,7 +66,7 @@ test_case "so is a stale read that a write would end; without another key to rea
 stale='cli:put("stale", "v"); cli:get("stale")'
 plays 1 'found no value' "cli:put('old', 'v'); $stale" --server-args vague
 for key in stale flaky; do
-    FAULTLINE_OUTPUT=short plays 0 "^  could not fully check linearizability: stale reads may be hidden.*replies = { absent = '500' }" \
+    plays 0 "^  could not fully check linearizability: stale reads may be hidden.*replies = { absent = '500' }" \
         "cli:put('$key', 'v'); cli:get('$key')" --server-args vague --json r.json
     has '"kind": "evidence"' r.json
 done

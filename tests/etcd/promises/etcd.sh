@@ -10,7 +10,7 @@ test_case "an operator's steps get one verdict on the core and on etcd"
 first=${FAULTLINE_SEED:-15} count=2
 [ "${FAULTLINE_DEEP:-}" != 1 ] || count=50
 verdicts() {
-    FAULTLINE_OUTPUT=full "$faultline" run "$here/operator_steps.lua" --param "first=$first" \
+    "$faultline" run "$here/operator_steps.lua" --param "first=$first" \
         --param "last=$((first + count - 1))" "$@" | sed -En 's/^  (held|violated|not judged) +(plan [^(]*).*/\1 \2/p'
 }
 verdicts >core

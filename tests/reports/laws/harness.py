@@ -15,7 +15,6 @@ HERE = Path(__file__).resolve().parent
 PROGRAM = os.path.abspath(sys.argv[1])
 SEED = int(os.environ.get("FAULTLINE_LAW_SEED", 1))
 ROUNDS = 10 if os.environ.get("FAULTLINE_DEEP") == "1" else 1
-os.environ.pop("FAULTLINE_OUTPUT", None)
 
 
 def faultline(status, *arguments, **environment):

@@ -5,7 +5,6 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
 . "$here/../../helpers.sh"
-unset FAULTLINE_OUTPUT
 
 test_case "a narrow terminal gets every figure, and no longer line"
 set -- run "$here/../../../scenarios/failures/modes.lua" --brief --seeds 2 --filter crashes --jobs 1

@@ -5,7 +5,6 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
 . "$here/../../helpers.sh"
-unset FAULTLINE_OUTPUT CI
 
 test_case "a reason is printed once, and so is its remedy"
 gives 3 'not judged' run "$here/cases/unused.lua" --seeds 1
