@@ -46,7 +46,7 @@ static bool read_file(const char *path, struct base_buffer *out)
 {
     FILE *file = fopen(path, "rb");
     size_t got = 1;
-    base_buffer_init(out, &campaign_memory);
+    base_buffer_init(out, &sim_memory);
     while (file && got > 0) {
         size_t size = out->size;
         got = fread(base_buffer_extend(out, 1 << 16), 1, 1 << 16, file);
@@ -123,7 +123,7 @@ static bool put_results(const char *folder, const char *to, bool (*is_ours)(cons
     for (const struct dirent *entry = list ? readdir(list) : NULL; entry; entry = readdir(list)) {
         if (is_ours(entry->d_name)) {
             names = campaign_grow(names, count, sizeof names[0]);
-            names[count++] = campaign_text_copy(entry->d_name);
+            names[count++] = sim_copy_text(entry->d_name);
         }
     }
     if (list) {

@@ -24,7 +24,7 @@ enum { NAMED_MAX = 10 };
 static void add_word(struct report_command *command, const char *word)
 {
     command->words = campaign_grow(command->words, command->count, sizeof command->words[0]);
-    command->words[command->count++] = campaign_text_copy(word);
+    command->words[command->count++] = sim_copy_text(word);
 }
 
 /* JSON cannot hold arbitrary bytes, so take the exact spelling from the table `asked`. */

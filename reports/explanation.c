@@ -2,7 +2,7 @@
 #include "reports/explanation.h"
 
 #include "reports/text.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/text_stream.h"
@@ -277,7 +277,7 @@ static bool is_same_row(const struct campaign_event *a, const struct campaign_ev
 static void put_events(const struct writer *writer)
 {
     const struct explanation *explanation = writer->explanation;
-    struct campaign_event *rows = campaign_alloc(explanation->event_count * sizeof *rows);
+    struct campaign_event *rows = sim_allocate(explanation->event_count * sizeof *rows);
     size_t row_count = 0;
 
     for (size_t i = 0; i < explanation->event_count; i++) {

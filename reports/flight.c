@@ -39,7 +39,7 @@ struct report_flight {
 
 struct report_flight *report_flight_new(void)
 {
-    return campaign_alloc(sizeof(struct report_flight));
+    return sim_allocate(sizeof(struct report_flight));
 }
 
 void report_flight_free(struct report_flight *flight)
@@ -76,7 +76,7 @@ static void open_add(struct report_flight *flight, const struct sim_event *event
     }
     struct link *link = flight->links[slot];
     if (!link) {
-        link = campaign_alloc(sizeof *link);
+        link = sim_allocate(sizeof *link);
         flight->links[slot] = link;
     }
     if (link->count == REPORT_FLIGHT_MAX) {

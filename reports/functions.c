@@ -8,9 +8,9 @@
 
 void report_functions_add(struct report_functions *functions, struct report_function function)
 {
-    function.package = campaign_text_copy(function.package);
-    function.file = campaign_text_copy(function.file);
-    function.name = campaign_text_copy(function.name);
+    function.package = sim_copy_text(function.package);
+    function.file = sim_copy_text(function.file);
+    function.name = sim_copy_text(function.name);
     functions->items = campaign_grow(functions->items, functions->count, sizeof function);
     functions->items[functions->count++] = function;
 }

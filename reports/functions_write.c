@@ -4,7 +4,7 @@
 
 #include "reports/text.h"
 #include "sim/base/file_guard.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -62,7 +62,7 @@ bool report_functions_write(const struct report_functions *functions, const char
     if (!out) {
         return false;
     }
-    struct report_function *sorted = campaign_alloc((functions->count + 1) * sizeof sorted[0]);
+    struct report_function *sorted = sim_allocate((functions->count + 1) * sizeof sorted[0]);
     for (size_t i = 0; i < functions->count; i++) {
         sorted[i] = functions->items[i];
     }

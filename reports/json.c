@@ -50,6 +50,7 @@
 #include "reports/report.h"
 #include "reports/steps.h"
 #include "reports/text.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/counts.h"
@@ -57,7 +58,6 @@
 #include "sim/campaign/finding_json.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/recoveries.h"
 #include "sim/campaign/states.h"
@@ -233,7 +233,7 @@ static json_t *cost(const struct sim_cost *spent)
 static json_t *lines(const char *all)
 {
     json_t *list = json_array();
-    char *copy = campaign_text_copy(all);
+    char *copy = sim_copy_text(all);
     for (char *line = copy, *end; (end = strchr(line, '\n')); line = end + 1) {
         *end = '\0';
         json_array_append_new(list, text(line));

@@ -2,7 +2,7 @@
 #include "reports/stored_gates.h"
 
 #include "reports/regressions.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 
@@ -24,7 +24,7 @@ static void compare_covered(struct report_trend *trend, const struct report_gate
                             const struct campaign *campaign, const char *name)
 {
     struct campaign covered = *campaign;
-    covered.tallies = campaign_alloc((campaign->tally_count + 1) * sizeof covered.tallies[0]);
+    covered.tallies = sim_allocate((campaign->tally_count + 1) * sizeof covered.tallies[0]);
     covered.tally_count = 0;
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
         if (report_gate_covers(gate, campaign->tallies[slot].scenario)) {

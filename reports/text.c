@@ -3,12 +3,12 @@
 #include "reports/text.h"
 
 #include "reports/commands.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/failure_text.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/check/markup.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -16,7 +16,7 @@
 
 char *report_text_clean(const char *text)
 {
-    char *clean = campaign_alloc(strlen(text) * (sizeof CHECK_UTF8_REPLACEMENT - 1) + 1);
+    char *clean = sim_allocate(strlen(text) * (sizeof CHECK_UTF8_REPLACEMENT - 1) + 1);
     char *to = clean;
     for (size_t left = strlen(text); left > 0;) {
         const char *written = NULL;
@@ -145,7 +145,7 @@ char *report_text_failure(const struct campaign_failure *failure)
     const char *lead = has_judge ? check_info(failure->judge)->name : report_text_kind(failure->kind);
     char *line = report_text_sentence(failure);
     size_t size = strlen(lead) + strlen(line) + 3;
-    char *text = campaign_alloc(size);
+    char *text = sim_allocate(size);
     (void)snprintf(text, size, "%s: %s", lead, line);
     free(line);
     char *clean = report_text_clean(text);

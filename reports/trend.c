@@ -66,13 +66,13 @@ static struct report_trend_row *row_of(struct report_trend *trend, const struct 
     memmove(&trend->rows[after + 1], &trend->rows[after], (trend->row_count - after) * sizeof trend->rows[0]);
     trend->row_count++;
     trend->rows[after] =
-        (struct report_trend_row){.file = campaign_text_copy(scenario->file),
-                                  .scenario = campaign_text_copy(scenario->name),
+        (struct report_trend_row){.file = sim_copy_text(scenario->file),
+                                  .scenario = sim_copy_text(scenario->name),
                                   .kind = kind,
-                                  .figure = campaign_text_copy(figure),
+                                  .figure = sim_copy_text(figure),
                                   .unit = unit,
-                                  .points = campaign_alloc(trend->count * sizeof(struct report_trend_point)),
-                                  .why = campaign_text_copy("")};
+                                  .points = sim_allocate(trend->count * sizeof(struct report_trend_point)),
+                                  .why = sim_copy_text("")};
     for (size_t i = 0; i < trend->count; i++) {
         trend->rows[after].points[i] = nowhere;
     }
@@ -107,7 +107,7 @@ static char *describe_gravest(const struct campaign_tally *tally)
 {
     const struct campaign_verdict_reason *reason = NULL;
     if (!campaign_reasons_next(tally->reasons, &reason) || !campaign_reason_fails(reason)) {
-        return campaign_text_copy("");
+        return sim_copy_text("");
     }
 
     char *what = report_reason_text(reason);
@@ -115,7 +115,7 @@ static char *describe_gravest(const struct campaign_tally *tally)
         return what;
     }
     size_t size = strlen(what) + 40;
-    char *text = campaign_alloc(size);
+    char *text = sim_allocate(size);
     (void)snprintf(text, size, "%s: %s", exhaust_run_name(tally->scenario, reason->failure->seed).text, what);
     free(what);
     return text;
@@ -142,7 +142,7 @@ static void add_tally(struct report_trend *trend, size_t slot, const struct camp
     row->points[slot].verdict = campaign_label_of(tally); /* An accepted bug is not fixed. */
     row->number = number;
     free(row->why); /* The latest campaign wins. */
-    row->why = is_red(&row->points[slot]) ? describe_gravest(tally) : campaign_text_copy("");
+    row->why = is_red(&row->points[slot]) ? describe_gravest(tally) : sim_copy_text("");
     for (size_t i = 0; i < tally->metric_count; i++) {
         row = row_of(trend, scenario, REPORT_METRIC, tally->metrics[i].name, "");
         row->declared = tally->metrics[i].declared;
@@ -247,7 +247,7 @@ bool report_trend_init(struct report_trend *trend, const struct report_trend_pat
         return false;
     }
     *trend = (struct report_trend){.count = paths->count + 1, .limit_percent = paths->limit_percent};
-    trend->campaigns = campaign_alloc(trend->count * sizeof trend->campaigns[0]);
+    trend->campaigns = sim_allocate(trend->count * sizeof trend->campaigns[0]);
     for (size_t i = 0; i < paths->count; i++) {
         struct report_loaded *loaded = report_db_load(paths->paths[i], error);
         if (!loaded) {
@@ -272,7 +272,7 @@ void report_trend_init_gate(struct report_trend *trend, const struct report_gate
                                    .limit_percent = gate->limit_percent,
                                    .baseline = take_baseline,
                                    .previous = take_baseline};
-    trend->campaigns = campaign_alloc(trend->count * sizeof trend->campaigns[0]);
+    trend->campaigns = sim_allocate(trend->count * sizeof trend->campaigns[0]);
     add_campaign(trend, report_loaded_campaign(take_baseline), gate->against);
 }
 

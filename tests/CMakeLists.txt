@@ -145,7 +145,7 @@ include(script/lines/tests.cmake)
 include(quorums/tests.cmake)
 include(linux/tests.cmake)
 faultline_test(sim . SOURCES disk_rig.c test_clock.c test_disk.c test_disk_random.c test_disk_wal.c test_dist.c
-    test_bulk_hash.c test_fault_spans.c test_memory.c test_queue.c test_random.c test_record.c test_spelling.c test_text.c test_trace.c test_world.c)
+    test_bulk_hash.c test_fault_spans.c test_memory.c test_queue.c test_random.c test_record.c test_spelling.c test_text.c test_text_file.c test_trace.c test_world.c)
 include(CheckIncludeFileCXX)
 check_include_file_cxx(pcg_random.hpp FAULTLINE_HAS_PCG)
 if(FAULTLINE_HAS_PCG)

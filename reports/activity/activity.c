@@ -3,7 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/activity/activity.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/world/options.h"
 
 #include <math.h>
@@ -19,7 +19,7 @@ static double seconds_of(json_int_t ns)
 
 static bool read_requests(struct report_activity *activity, json_t *rows)
 {
-    activity->requests = campaign_alloc(json_array_size(rows) * sizeof *activity->requests);
+    activity->requests = sim_allocate(json_array_size(rows) * sizeof *activity->requests);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         json_int_t bucket = 0;
         json_int_t member = 0;
@@ -48,7 +48,7 @@ static bool read_requests(struct report_activity *activity, json_t *rows)
 
 static bool read_states(struct report_activity *activity, json_t *rows)
 {
-    activity->states = campaign_alloc(json_array_size(rows) * sizeof *activity->states);
+    activity->states = sim_allocate(json_array_size(rows) * sizeof *activity->states);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         json_int_t member = 0;
         json_int_t from = 0;
@@ -66,7 +66,7 @@ static bool read_states(struct report_activity *activity, json_t *rows)
 
 static bool read_faults(struct report_activity *activity, json_t *rows)
 {
-    activity->faults = campaign_alloc(json_array_size(rows) * sizeof *activity->faults);
+    activity->faults = sim_allocate(json_array_size(rows) * sizeof *activity->faults);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         json_int_t from = 0;
         json_int_t to = 0;
@@ -85,7 +85,7 @@ static bool read_faults(struct report_activity *activity, json_t *rows)
 
 static bool read_leases(struct report_activity *activity, json_t *rows)
 {
-    activity->leases = campaign_alloc(json_array_size(rows) * sizeof *activity->leases);
+    activity->leases = sim_allocate(json_array_size(rows) * sizeof *activity->leases);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         struct report_lease *lease = &activity->leases[activity->lease_count++];
         json_int_t ttl = 0;
@@ -114,7 +114,7 @@ static bool read_leases(struct report_activity *activity, json_t *rows)
 
 static bool read_holders(struct report_activity *activity, json_t *rows)
 {
-    activity->holders = campaign_alloc(json_array_size(rows) * sizeof *activity->holders);
+    activity->holders = sim_allocate(json_array_size(rows) * sizeof *activity->holders);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         json_int_t app = 0;
         json_int_t from = 0;
@@ -164,7 +164,7 @@ static bool read_all(struct report_activity *activity)
 
 struct report_activity *report_activity_read(const char *text)
 {
-    struct report_activity *activity = campaign_alloc(sizeof *activity);
+    struct report_activity *activity = sim_allocate(sizeof *activity);
     activity->document = text ? json_loads(text, 0, NULL) : NULL;
     if (!activity->document || !read_all(activity)) {
         report_activity_free(activity);

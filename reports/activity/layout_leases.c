@@ -5,8 +5,8 @@
  * ended early, and then the latest. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/activity/layout.h"
+#include "sim/base/memory.h"
 
-#include "sim/campaign/memory.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -112,7 +112,7 @@ static enum rank rank_of(const struct report_lease *lease)
 void report_layout_leases(struct report_layout *layout, const struct report_activity *activity,
                           bool is_compact)
 {
-    uint32_t *rows = campaign_alloc(activity->lease_count * sizeof *rows);
+    uint32_t *rows = sim_allocate(activity->lease_count * sizeof *rows);
     uint32_t used = 0;
     uint64_t drawn = 0;
     for (size_t slot = 0; slot < activity->lease_count; slot++) {

@@ -4,8 +4,8 @@
 
 #include "reports/text.h"
 #include "sim/base/encoding.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/memory.h"
 #include "sim/script/run/progress.h"
 
 #include <assert.h>
@@ -264,7 +264,7 @@ static void write_rule(const char *sheet, const char *line, FILE *out)
 /* librsvg and most editors know no CSS variables, so a file gets the light colours as literals. */
 static void write_literal_style(FILE *out)
 {
-    char *sheet = campaign_alloc(report_activity_style_size + 1);
+    char *sheet = sim_allocate(report_activity_style_size + 1);
     memcpy(sheet, report_activity_style, report_activity_style_size);
 
     bool is_in_media = false;

@@ -11,8 +11,8 @@
 #include "reports/db/db_state.h"
 #include "reports/report.h"
 #include "reports/write_error.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/finding_json.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/timeline/script/print.h"
 #include "sim/campaign/timeline/why.h"
@@ -168,7 +168,7 @@ static void put_about(struct report_db *db, const char *name, const char *value)
 void report_db_put_param(struct report_db *db, const struct script_param *param)
 {
     size_t size = strlen(param->name) + sizeof "param:";
-    char *name = campaign_alloc(size);
+    char *name = sim_allocate(size);
     (void)snprintf(name, size, "param:%s", param->name);
     put_about(db, name, param->value);
     free(name);
@@ -183,7 +183,7 @@ static void prepare_all(struct report_db *db)
 
 struct report_db *report_db_new(const char *path, char error[REPORT_TEXT_MAX])
 {
-    struct report_db *db = campaign_alloc(sizeof *db);
+    struct report_db *db = sim_allocate(sizeof *db);
     if (!report_db_find_place(db, path)) {
         (void)snprintf(error, REPORT_TEXT_MAX, "%s: exists and is not a results file; refusing to replace it",
                        path);
@@ -215,7 +215,7 @@ struct report_db *report_db_new(const char *path, char error[REPORT_TEXT_MAX])
 
 struct report_db *report_db_open(char *take_path, char *take_target, char error[REPORT_TEXT_MAX])
 {
-    struct report_db *db = campaign_alloc(sizeof *db);
+    struct report_db *db = sim_allocate(sizeof *db);
     db->path = take_path;
     db->target = take_target;
     report_db_open_file(db);
@@ -345,7 +345,7 @@ static void put_coverage(struct report_db *db, sqlite3_int64 id, uint64_t seed,
     if (!coverage) {
         return;
     }
-    base_buffer_init(&counts, &campaign_memory);
+    base_buffer_init(&counts, &sim_memory);
     report_db_coverage_write(coverage, &counts);
     (void)sqlite3_bind_int64(statement, 1, id);
     report_db_bind_number(statement, 2, seed);

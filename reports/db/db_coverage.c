@@ -2,7 +2,7 @@
 #include "reports/db/db_coverage.h"
 
 #include "core/base/hash.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <stddef.h>
@@ -92,7 +92,7 @@ struct sim_coverage *report_db_coverage_read(const void *data, int size)
         place += step;
         counts[place] = count;
     }
-    struct sim_coverage *coverage = campaign_alloc(sizeof *coverage);
+    struct sim_coverage *coverage = sim_allocate(sizeof *coverage);
     memcpy(coverage, counts, sizeof counts);
     return coverage;
 }

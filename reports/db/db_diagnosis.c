@@ -48,7 +48,7 @@ static void restore_reason(const json_t *reason, struct campaign_failure *failur
     uint64_t depth = (uint64_t)json_integer_value(json_object_get(reason, "depth"));
     struct campaign_event row = {.time_ns = failure->time_ns,
                                  .number = failure->events[failure->event_count - 1].number,
-                                 .text = campaign_text_copy(text),
+                                 .text = sim_copy_text(text),
                                  .kind = CAMPAIGN_ROW_REASON,
                                  .line = (uint32_t)json_integer_value(json_object_get(reason, "line")),
                                  .depth = (uint8_t)(depth % SCRIPT_CALLERS_MAX)};

@@ -4,7 +4,7 @@
 #include "reports/db/db_earlier.h"
 
 #include "reports/db/db_state.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -79,7 +79,7 @@ char *report_db_set_aside(const char *path, const char *name)
         (void)snprintf(to, sizeof to, "%s%s", kept, journals[i]);
         (void)rename(from, to); /* There is one only after a kill, or while a reader has the file open. */
     }
-    return campaign_text_copy(kept);
+    return sim_copy_text(kept);
 }
 
 bool report_db_keep_earlier(const char *path, const char *newer)

@@ -5,7 +5,7 @@
 #include "reports/db/db_earlier.h"
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <errno.h>
 #include <linux/magic.h>
@@ -52,7 +52,7 @@ bool report_db_open_for_reading(const char *path, sqlite3 **handle, char error[R
 static char *with_suffix(const char *path, const char *suffix)
 {
     size_t size = strlen(path) + strlen(suffix) + 1;
-    char *out = campaign_alloc(size);
+    char *out = sim_allocate(size);
     (void)snprintf(out, size, "%s%s", path, suffix);
     return out;
 }
@@ -98,7 +98,7 @@ bool report_db_find_place(struct report_db *db, const char *path)
 {
     struct stat facts;
     char *beside = report_db_beside(path);
-    db->path = campaign_text_copy(path);
+    db->path = sim_copy_text(path);
     if (stat(path, &facts) != 0 || (S_ISREG(facts.st_mode) && facts.st_size == 0)) {
         db->abandoned = report_db_set_aside(beside, path);
         report_db_remove(beside);

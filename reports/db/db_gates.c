@@ -112,7 +112,7 @@ void report_db_read_gates(sqlite3 *handle, struct report_gates *out)
                                    .against = report_db_text(row, 2)};
         const void *baseline = sqlite3_column_blob(row, 3);
         gate.baseline_size = (size_t)sqlite3_column_bytes(row, 3);
-        gate.baseline = campaign_alloc(gate.baseline_size + 1);
+        gate.baseline = sim_allocate(gate.baseline_size + 1);
         if (baseline) {
             memcpy(gate.baseline, baseline, gate.baseline_size);
         }

@@ -107,7 +107,7 @@ static char **load_words(sqlite3 *handle, sqlite3_int64 scenario, const char *ki
 /* The points that db_scenario.c wrote, a line each. */
 static struct script_curve *read_curve(const char *text, char *take_title)
 {
-    struct script_curve *curve = campaign_alloc(sizeof *curve);
+    struct script_curve *curve = sim_allocate(sizeof *curve);
     double *x = NULL;
     double *y = NULL;
     for (char *at = NULL; *text != '\0'; text = at + (*at == '\n')) {
@@ -417,7 +417,7 @@ struct report_loaded *report_db_load_accepting(const char *path, const char *con
 struct report_loaded *report_db_load_opened(sqlite3 *take_handle, const char *name, const char *const *known,
                                             char error[REPORT_TEXT_MAX])
 {
-    struct report_loaded *all = campaign_alloc(sizeof *all);
+    struct report_loaded *all = sim_allocate(sizeof *all);
     all->handle = take_handle;
     /* One snapshot, in case a campaign is writing. A damaged page would hide the runs on it. */
     (void)sqlite3_exec(all->handle, "BEGIN", NULL, NULL, NULL);
@@ -447,7 +447,7 @@ struct report_loaded *report_db_load_opened(sqlite3 *take_handle, const char *na
     }
     (void)sqlite3_finalize(row);
     all->campaign.tally_count = all->count;
-    all->campaign.tallies = campaign_alloc(all->count * sizeof all->campaign.tallies[0]);
+    all->campaign.tallies = sim_allocate(all->count * sizeof all->campaign.tallies[0]);
     struct report_db_reader reader;
     report_db_reader_init(&reader, all->handle);
     for (size_t i = 0; i < all->count; i++) {

@@ -5,7 +5,7 @@
 #include "reports/db/db_lock.h"
 
 #include "reports/write_error.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -23,7 +23,7 @@ static char *lock_path(const char *path)
     const char *slash = strrchr(path, '/');
     const char *name = slash ? slash + 1 : path;
     size_t size = strlen(path) + sizeof "..lock";
-    char *out = campaign_alloc(size);
+    char *out = sim_allocate(size);
     (void)snprintf(out, size, "%.*s.%s.lock", (int)(name - path), path, name);
     free(resolved);
     return out;

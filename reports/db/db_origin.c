@@ -3,7 +3,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/script/snapshots.h"
 
 #include <stdlib.h>
@@ -68,7 +68,7 @@ char *report_made(struct report_db *db, const struct campaign_plan *plan, const 
     }
     char *origin = report_origin_new(plan, words);
     size_t size = strlen(origin) + sizeof "[]";
-    char *text = campaign_alloc(size);
+    char *text = sim_allocate(size);
     (void)snprintf(text, size, "[%s]", origin);
     free(origin);
     return text;

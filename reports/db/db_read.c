@@ -13,7 +13,7 @@
 char *report_db_text(sqlite3_stmt *row, int column)
 {
     const char *text = (const char *)sqlite3_column_text(row, column);
-    return campaign_text_copy(text ? text : "");
+    return sim_copy_text(text ? text : "");
 }
 
 uint64_t report_db_number(sqlite3_stmt *row, int column)

@@ -31,7 +31,7 @@ void report_words_add(struct report_words *words, const char *option, const char
 {
     words->items = campaign_grow(words->items, words->count, sizeof words->items[0]);
     words->items[words->count++] =
-        (struct report_word){.option = campaign_text_copy(option), .value = campaign_text_copy(value)};
+        (struct report_word){.option = sim_copy_text(option), .value = sim_copy_text(value)};
 }
 
 bool report_option_has_value(const char *option)
@@ -54,8 +54,8 @@ void report_words_release(struct report_words *words)
 static bool find_file(const char *path, char **file, char **target)
 {
     char *beside = report_db_beside(path);
-    *target = access(beside, F_OK) == 0 ? campaign_text_copy(path) : NULL;
-    *file = *target ? beside : campaign_text_copy(path);
+    *target = access(beside, F_OK) == 0 ? sim_copy_text(path) : NULL;
+    *file = *target ? beside : sim_copy_text(path);
     if (!*target) {
         free(beside);
     }

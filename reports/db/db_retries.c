@@ -3,7 +3,7 @@
 
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 
@@ -36,7 +36,7 @@ void report_db_put_retries(struct report_db *db, const struct campaign_plan *pla
 
 struct campaign_retries *report_db_read_retries(sqlite3 *handle, sqlite3_int64 scenario)
 {
-    struct campaign_retries *retries = campaign_alloc(sizeof *retries);
+    struct campaign_retries *retries = sim_allocate(sizeof *retries);
     sqlite3_stmt *row = report_db_query(
         handle, "SELECT seed_first, seed_last, is_sample FROM remembered WHERE scenario = ? ORDER BY 1, 2, 3",
         scenario, 0);

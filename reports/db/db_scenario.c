@@ -2,8 +2,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db_figures.h"
 #include "reports/db/db_state.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
 
 #include <math.h>
@@ -106,7 +106,7 @@ static void put_point(struct report_db *db, sqlite3_int64 id, const struct scrip
         report_db_step(db, statement);
     }
     (void)sqlite3_finalize(statement);
-    char *whole = campaign_text_copy(scenario->name);
+    char *whole = sim_copy_text(scenario->name);
     char *values = campaign_grid_text(scenario, scenario->point);
     size_t size = strlen(values) + strlen(" []");
     whole[strlen(whole) - size] = '\0';

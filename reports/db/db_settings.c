@@ -50,7 +50,7 @@ static void hash_command(struct base_sha256 *sha, const char *command)
     static const char *const separators[] = {"'\"", "'\" \t\n;|&"};
     base_sha256_put(sha, base_bytes_of(command));
     for (size_t i = 0; i < sizeof separators / sizeof separators[0]; i++) {
-        char *copy = campaign_text_copy(command);
+        char *copy = sim_copy_text(command);
         char *rest = NULL;
         for (char *word = strtok_r(copy, separators[i], &rest); word;
              word = strtok_r(NULL, separators[i], &rest)) {
@@ -146,7 +146,7 @@ void report_db_load_settings(sqlite3 *handle, const struct campaign *campaign,
     if (!report_db_has_row(handle, "SELECT 1 FROM setting")) {
         return;
     }
-    struct campaign_plan_options *all = campaign_alloc(campaign->tally_count * sizeof *all);
+    struct campaign_plan_options *all = sim_allocate(campaign->tally_count * sizeof *all);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct script_scenario *scenario = campaign->tallies[i].scenario;
         all[i] = (struct campaign_plan_options){.paths = &scenario->file,

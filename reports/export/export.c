@@ -5,9 +5,9 @@
 #include "reports/export/sequence.h"
 #include "sim/base/affixes.h"
 #include "sim/base/environment.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/timeline/relevant.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/trace/details.h"
 
 #include <stdlib.h>
@@ -92,7 +92,7 @@ struct sim_sink *report_export_first(struct report_export *export)
 
 struct report_export *report_export_new(const struct report_run *run, const char *path, FILE *out)
 {
-    struct report_export *export = campaign_alloc(sizeof *export);
+    struct report_export *export = sim_allocate(sizeof *export);
     export->out = out;
     export->form = form_of(path);
     export->sink = (struct sim_sink){.context = export, .event = take};
@@ -102,7 +102,7 @@ struct report_export *report_export_new(const struct report_run *run, const char
         export->sequence = report_sequence_new(groups, has_judge ? run->failure->time_ns : UINT64_MAX);
         return export;
     }
-    export->state = campaign_alloc(export->form->state_size);
+    export->state = sim_allocate(export->form->state_size);
     if (export->form->begin) {
         export->form->begin(export->state, out);
     }

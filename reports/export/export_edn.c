@@ -170,7 +170,7 @@ static void put_line(struct state *state, const struct line *line, FILE *out)
 
 static struct wire_message *copy_of(const struct wire_message *message)
 {
-    return wire_flatten(message, campaign_alloc(wire_flat_size(message)));
+    return wire_flatten(message, sim_allocate(wire_flat_size(message)));
 }
 
 /* `answer` is NULL for an invocation. */

@@ -376,7 +376,7 @@ static void put_change(struct state *state, struct node *node, const struct raft
 
 static void append(struct node *node, uint64_t index, uint64_t term)
 {
-    node->terms = campaign_resize(node->terms, (index + 1) * sizeof term);
+    node->terms = sim_resize(node->terms, (index + 1) * sizeof term);
     node->terms[0] = 0;
     node->terms[index] = term;
     node->now.state.log = index;

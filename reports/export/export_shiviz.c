@@ -42,7 +42,7 @@ static void reserve(struct state *state, uint32_t machine, uint32_t size)
 {
     uint32_t old = state->sizes[machine];
     if (old < size) {
-        state->clocks[machine] = campaign_resize(state->clocks[machine], size * sizeof(uint32_t));
+        state->clocks[machine] = sim_resize(state->clocks[machine], size * sizeof(uint32_t));
         memset(state->clocks[machine] + old, 0, (size - old) * sizeof(uint32_t));
         state->sizes[machine] = size;
     }
@@ -54,7 +54,7 @@ static void keep_sent(struct state *state, const struct sim_event *event, uint64
     struct sent sent = {.transfer = transfer,
                         .number = event->number,
                         .size = size,
-                        .clock = campaign_alloc(size * sizeof(uint32_t))};
+                        .clock = sim_allocate(size * sizeof(uint32_t))};
     memcpy(sent.clock, state->clocks[event->machine], size * sizeof(uint32_t));
     state->sent = campaign_grow(state->sent, state->sent_count, sizeof state->sent[0]);
     state->sent[state->sent_count++] = sent;

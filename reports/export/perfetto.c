@@ -559,7 +559,7 @@ static void put_head_of_file(const struct report_run *run, FILE *out)
 
 struct report_perfetto *report_perfetto_new(const struct report_run *run, FILE *out)
 {
-    struct report_perfetto *perfetto = campaign_alloc(sizeof *perfetto);
+    struct report_perfetto *perfetto = sim_allocate(sizeof *perfetto);
     perfetto->run = run;
     perfetto->out = out;
     perfetto->sink = (struct sim_sink){.context = perfetto, .event = take};

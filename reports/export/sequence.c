@@ -3,8 +3,8 @@
 
 #include "core/raft/types.h"
 #include "reports/text.h"
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -147,7 +147,7 @@ static void take(void *context, const struct sim_event *event)
 
 struct report_sequence *report_sequence_new(uint32_t groups, uint64_t until_ns)
 {
-    struct report_sequence *sequence = campaign_alloc(sizeof *sequence);
+    struct report_sequence *sequence = sim_allocate(sizeof *sequence);
     uint32_t always = CAMPAIGN_FAULTS | CAMPAIGN_ROLES | CAMPAIGN_CALLS;
     uint32_t never = CAMPAIGN_STREAMS | CAMPAIGN_DISKS | CAMPAIGN_STARTS;
     sequence->groups = (groups | always) & ~never;

@@ -4,7 +4,7 @@
 #include "reports/html/anomaly.h"
 
 #include "reports/text.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/check/finding/prose.h"
 #include "sim/check/models/models.h"
 #include "sim/world/options.h"
@@ -48,7 +48,7 @@ static char *draw(const struct check_finding *finding)
         }
     }
     anomaly.is_cycle = finding->witness[0].label != NULL;
-    anomaly.parties = campaign_alloc(finding->witness_count * sizeof *anomaly.parties);
+    anomaly.parties = sim_allocate(finding->witness_count * sizeof *anomaly.parties);
     for (uint32_t slot = 0; slot < finding->witness_count; slot++) {
         if (!anomaly.is_cycle || finding->witness[slot].label) {
             anomaly.parties[anomaly.party_count++] = party_of(&finding->witness[slot]);

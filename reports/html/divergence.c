@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/divergence.h"
+#include "sim/base/memory.h"
 
-#include "sim/campaign/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -36,7 +36,7 @@ void report_parted_find(struct report_parted *parted, struct sim_trace *own, str
     if (!parted->has_parted) {
         return;
     }
-    parted->rows = campaign_alloc(REPORT_PARTED_ROWS * sizeof parted->rows[0]);
+    parted->rows = sim_allocate(REPORT_PARTED_ROWS * sizeof parted->rows[0]);
     struct sim_event event = parted->difference.event[1];
     bool has_event = event.number > 0;
     while (has_event && parted->row_count < REPORT_PARTED_ROWS) {

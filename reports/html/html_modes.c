@@ -4,8 +4,8 @@
 
 #include "reports/text.h"
 #include "reports/trend.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/claims.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/measured.h"
 #include "sim/campaign/modes/observed.h"
@@ -43,7 +43,7 @@ static void write_items(const char *lines, FILE *out)
     fputs(lines[0] != '\0' ? "<ul>\n" : "", out);
     for (const char *at = lines; *at != '\0';) {
         size_t size = strcspn(at, "\n");
-        char *line = memcpy(campaign_alloc(size + 1), at, size);
+        char *line = memcpy(sim_allocate(size + 1), at, size);
         fputs("<li>", out);
         report_text_escape(out, line);
         fputs("</li>\n", out);

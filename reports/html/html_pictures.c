@@ -4,7 +4,7 @@
 #include "reports/html/html.h"
 #include "reports/html/html_modes.h"
 #include "reports/text.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/modes/pictures.h"
 
 #include <inttypes.h>
@@ -153,7 +153,7 @@ static void write_pair(const struct report_side *sides, struct drawn_run (*runs)
 
 void report_html_sides(const struct report_side *sides, size_t count, FILE *out)
 {
-    struct drawn_run(*runs)[CHOICE_COUNT] = campaign_alloc(count * sizeof *runs);
+    struct drawn_run(*runs)[CHOICE_COUNT] = sim_allocate(count * sizeof *runs);
     struct report_axes axes = {.is_relative = true};
     for (size_t i = 0; i < count; i++) {
         for (enum choice choice = MEDIAN; choice < CHOICE_COUNT; choice++) {

@@ -22,9 +22,10 @@
 #include "reports/origin.h"
 #include "reports/report.h"
 #include "reports/text.h"
+#include "sim/base/base64.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/heading.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/row_kind.h"
@@ -107,20 +108,9 @@ static uint64_t details_left_out(const struct report_survey *survey)
 
 static void put_base64(struct report_page *page)
 {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    char line[BYTES / 3 * 4];
-    size_t length = 0;
-    for (size_t at = 0; at < page->size; at += 3) {
-        size_t left = page->size - at;
-        uint32_t group = (uint32_t)page->bytes[at] << 16;
-        group |= left > 1 ? (uint32_t)page->bytes[at + 1] << 8 : 0;
-        group |= left > 2 ? page->bytes[at + 2] : 0;
-        line[length++] = digits[group >> 18];
-        line[length++] = digits[group >> 12 & 63];
-        line[length++] = left > 1 ? digits[group >> 6 & 63] : '=';
-        line[length++] = left > 2 ? digits[group & 63] : '=';
-    }
-    (void)fwrite(line, 1, length, page->out);
+    char line[SIM_BASE64_SIZE(BYTES)];
+    sim_base64_encode((struct base_bytes){page->bytes, page->size}, line);
+    (void)fwrite(line, 1, SIM_BASE64_SIZE(page->size), page->out);
     fputc('\n', page->out);
     page->size = 0;
 }
@@ -526,7 +516,7 @@ static void put_part(FILE *out, const unsigned char *part, size_t size)
 
 static struct report_page *page_new(const struct report_run *run, const struct report_survey *survey, FILE *out)
 {
-    struct report_page *page = campaign_alloc(sizeof *page);
+    struct report_page *page = sim_allocate(sizeof *page);
     page->run = run;
     page->survey = survey;
     page->out = out;

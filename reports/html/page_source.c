@@ -4,9 +4,9 @@
 
 #include "reports/text.h"
 #include "sim/base/affixes.h"
-#include "sim/base/encoding.h"
+#include "sim/base/text_file.h"
 #include "sim/base/environment.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/timeline/script/print.h"
 #include "sim/check/finding/finding.h"
 
@@ -42,23 +42,8 @@ static char *read_script(const char *path)
 {
     struct stat status;
     bool is_script = sim_ends_with(path, ".lua") && stat(path, &status) == 0 && S_ISREG(status.st_mode);
-    FILE *file = is_script ? fopen(path, "rb") : NULL;
-    if (!file) {
-        return NULL;
-    }
-
-    char *text = campaign_alloc(FILE_BYTES_MAX + 1);
-    size_t size = fread(text, 1, FILE_BYTES_MAX, file);
-    (void)fclose(file);
-
-    if (sim_encoding_is_utf16(text, size)) {
-        char *converted = campaign_alloc(size / 2 * 3 + 1);
-        size = sim_encoding_from_utf16(converted, text, size);
-        free(text);
-        text = converted;
-    }
-    sim_encoding_fix_newlines(text, size);
-    return text;
+    const char *why = NULL;
+    return is_script ? sim_read_text(path, FILE_BYTES_MAX, &why) : NULL;
 }
 
 static json_t *line_of(const char *at)
@@ -98,7 +83,7 @@ json_t *report_page_source(const struct report_run *run)
     long middle = failing > 0 ? failing : (long)run->scenario->line;
     long first = middle > CONTEXT_LINES ? middle - CONTEXT_LINES : 1;
     json_t *lines = json_array();
-    const char *at = text + sim_encoding_mark_size(text, strlen(text));
+    const char *at = text;
     for (long number = 1; *at != '\0' && number <= middle + CONTEXT_LINES; number++) {
         if (number >= first) {
             json_array_append_new(lines, line_of(at));

@@ -5,7 +5,7 @@
 #include "reports/plot/figures_origin.h"
 #include "reports/plot/omissions.h"
 #include "sim/base/file_guard.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -151,7 +151,7 @@ struct report_figures *report_figures_new(const char *folder, bool has_figures, 
         return NULL;
     }
 
-    struct report_figures *figures = campaign_alloc(sizeof *figures);
+    struct report_figures *figures = sim_allocate(sizeof *figures);
     if (strlen(folder) >= sizeof figures->folder || !make_folder(folder)) {
         (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: cannot create the folder: %s", folder,
                        report_write_error_text(strlen(folder) >= sizeof figures->folder ? ENAMETOOLONG

@@ -3,7 +3,7 @@
 #include "reports/plot/figures_origin.h"
 
 #include "reports/text.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -45,11 +45,11 @@ static char *read_text(const char *path)
     FILE *file = fopen(path, "rb");
     size_t used = 0;
     size_t size = 1 << 16;
-    char *text = file ? campaign_alloc(size) : NULL;
+    char *text = file ? sim_allocate(size) : NULL;
     for (size_t got = 1; file && got > 0; used += got) {
         if (size - used < 2) {
             size *= 2;
-            text = campaign_resize(text, size);
+            text = sim_resize(text, size);
         }
         got = fread(text + used, 1, size - used - 1, file);
     }

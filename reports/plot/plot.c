@@ -131,7 +131,7 @@ static size_t label_of(struct report_drawing *plot, const struct script_scenario
         }
     }
     plot->labels = campaign_grow(plot->labels, plot->label_count, sizeof plot->labels[0]);
-    plot->labels[plot->label_count] = campaign_text_copy(label);
+    plot->labels[plot->label_count] = sim_copy_text(label);
     return plot->label_count++;
 }
 
@@ -373,7 +373,7 @@ static bool has_words(const struct script_axis *list)
 static struct stop *find_stops(const struct report_drawing *plot, size_t from, size_t *count)
 {
     const struct report_experiment *experiment = plot->experiment;
-    struct stop *stops = campaign_alloc((experiment->count - from) * sizeof *stops);
+    struct stop *stops = sim_allocate((experiment->count - from) * sizeof *stops);
     *count = 0;
     for (size_t i = from; i < experiment->count; i++) {
         const struct script_scenario *point = experiment->tallies[i].scenario;

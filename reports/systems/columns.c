@@ -17,7 +17,7 @@ void report_systems_append(char **text, const char *format, ...)
     size_t size = (size_t)vsnprintf(NULL, 0, format, arguments) + 1;
     va_end(arguments);
     size_t used = *text ? strlen(*text) : 0;
-    *text = campaign_resize(*text, used + size);
+    *text = sim_resize(*text, used + size);
     va_start(arguments, format);
     (void)vsnprintf(*text + used, size, format, arguments);
     va_end(arguments);
@@ -37,7 +37,7 @@ static char *add_settings(char *text, const struct campaign_plan_options *plan)
             report_systems_append(&text, "%s%s %s", text ? " " : "", option->name, value);
         }
     }
-    return text ? text : campaign_text_copy("default");
+    return text ? text : sim_copy_text("default");
 }
 
 char *report_systems_describe(const struct campaign_plan_options *plan)
@@ -47,7 +47,7 @@ char *report_systems_describe(const struct campaign_plan_options *plan)
         report_systems_append(&text, "--server %s (%s)", plan->server,
                               plan->server_build ? plan->server_build : "unknown build");
     } else if (!plan->core) { /* --core is a setting. */
-        text = campaign_text_copy("the built-in core");
+        text = sim_copy_text("the built-in core");
     }
     return add_settings(text, plan);
 }
@@ -73,7 +73,7 @@ static struct report_column *column_for(struct report_systems *systems, const ch
         namesake_count++;
         has_other_driver |= strcmp(column->server, wanted.server) != 0;
     }
-    wanted.title = campaign_text_copy(system);
+    wanted.title = sim_copy_text(system);
     if (has_other_driver) {
         report_systems_append(&wanted.title, " (%zu: %s)", namesake_count + 1, wanted.server);
     } else if (namesake_count > 0) {

@@ -9,7 +9,7 @@
 #include "reports/report.h"
 #include "reports/systems/sweeps.h"
 #include "reports/text.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -107,7 +107,7 @@ static bool is_drawn(const struct report_systems *systems, const struct campaign
 static void write_comparison(const struct report_systems *systems, const struct campaign_tally *tally,
                              FILE *out)
 {
-    struct report_side *sides = campaign_alloc(systems->column_count * sizeof *sides);
+    struct report_side *sides = sim_allocate(systems->column_count * sizeof *sides);
     for (size_t i = 0; i < systems->column_count; i++) {
         const struct report_column *column = &systems->columns[i];
         sides[i] =

@@ -76,7 +76,7 @@ static void write_rule(const struct grid *grid, FILE *out)
 void report_systems_markdown(const struct report_systems *systems, FILE *out)
 {
     struct grid grid = {.column_count = systems->column_count + 1};
-    grid.widths = campaign_alloc(grid.column_count * sizeof *grid.widths);
+    grid.widths = sim_allocate(grid.column_count * sizeof *grid.widths);
     fill(&grid, systems);
     for (size_t i = 0; i < grid.count; i++) {
         int padding = (int)grid.widths[i % grid.column_count] - (int)sim_encoding_length(grid.texts[i]);

@@ -41,8 +41,8 @@ static struct report_row *row_for(struct report_systems *systems, const char *se
     systems->rows = campaign_grow(systems->rows, systems->row_count, sizeof *systems->rows);
     struct report_row *row = &systems->rows[systems->row_count++];
     *row = (struct report_row){.section = section,
-                               .label = campaign_text_copy(label),
-                               .cells = campaign_alloc(systems->column_count * sizeof *row->cells)};
+                               .label = sim_copy_text(label),
+                               .cells = sim_allocate(systems->column_count * sizeof *row->cells)};
     return row;
 }
 
@@ -112,7 +112,7 @@ static void fill_quantiles(struct report_cell *cell, const char *metric, const s
 {
     char low[CAMPAIGN_VALUE_TEXT_MAX];
     char high[CAMPAIGN_VALUE_TEXT_MAX];
-    cell->text = campaign_text_copy(campaign_value_text(metric, NULL, all->median, low));
+    cell->text = sim_copy_text(campaign_value_text(metric, NULL, all->median, low));
     if (strcmp(campaign_value_text(metric, NULL, all->min, low),
                campaign_value_text(metric, NULL, all->max, high)) != 0) {
         report_systems_append(&cell->figure, "%s to %s", low, high);
@@ -230,7 +230,7 @@ static void fill_claim(struct report_cell *cell, const struct report_column *col
     report_systems_append(&cell->text, "%s%s", campaign_verdict_word(claim->verdict),
                           has_passed && claim->has_bugs ? " here" : "");
     if (claim->difference) {
-        *new_note(cell) = campaign_text_copy(claim->difference);
+        *new_note(cell) = sim_copy_text(claim->difference);
     }
     if (claim->needs) {
         report_systems_append(new_note(cell), "A scenario %s", claim->needs);
@@ -238,7 +238,7 @@ static void fill_claim(struct report_cell *cell, const struct report_column *col
     for (size_t i = 0; cell->tone == REPORT_BAD && i < column->scenarios.tally_count; i++) {
         const struct campaign_tally *tally = &column->scenarios.tallies[i];
         if (tally->failure_count > 0 && campaign_claim_is_carried(tally->scenario, claim->id)) {
-            *new_note(cell) = campaign_text_copy(tally->failures[0].sentence);
+            *new_note(cell) = sim_copy_text(tally->failures[0].sentence);
         }
     }
     size_t slot = 0;
@@ -286,8 +286,8 @@ static void add_claim(struct report_systems *systems, const char *id, const char
             row->metric = metric;
             struct campaign_metric pooled = campaign_claim_pool(&column->scenarios, id, metric);
             free(pooled.values);
-            pooled.name = campaign_text_copy(metric);
-            row->cells[i].figure = campaign_text_copy(campaign_figure_text(id, &pooled, all.median, median));
+            pooled.name = sim_copy_text(metric);
+            row->cells[i].figure = sim_copy_text(campaign_figure_text(id, &pooled, all.median, median));
             free(pooled.name);
         }
     }
@@ -345,7 +345,7 @@ static void fill_scenario(struct report_systems *systems, size_t slot, const str
         worsen(verdict, REPORT_BAD);
     }
     if (tally->failure_count > 0) {
-        *new_note(verdict) = campaign_text_copy(tally->failures[0].sentence);
+        *new_note(verdict) = sim_copy_text(tally->failures[0].sentence);
     }
 
     for (size_t i = 0; i < tally->metric_count; i++) {
@@ -391,7 +391,7 @@ void report_systems_finish(struct report_systems *systems)
         struct report_column *column = &systems->columns[i];
         campaign_claims_init(&column->claims, &column->scenarios);
         struct report_cell *settings = &row_for(systems, "Campaign", "settings")->cells[i];
-        settings->text = campaign_text_copy(column->settings);
+        settings->text = sim_copy_text(column->settings);
         if (column->build[0] != '\0') {
             report_systems_append(new_note(settings), "Build: %s", column->build);
         }

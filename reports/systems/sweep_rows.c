@@ -16,8 +16,8 @@ static struct report_row *add_row(struct report_systems *table, const char *sect
     table->rows = campaign_grow(table->rows, table->row_count, sizeof *table->rows);
     struct report_row *row = &table->rows[table->row_count++];
     *row = (struct report_row){.section = section,
-                               .label = campaign_text_copy(label),
-                               .cells = campaign_alloc(table->column_count * sizeof *row->cells)};
+                               .label = sim_copy_text(label),
+                               .cells = sim_allocate(table->column_count * sizeof *row->cells)};
     return row;
 }
 
@@ -63,12 +63,12 @@ void report_sweeps_tabulate(const struct report_sweeps *sweeps, struct report_sy
     assert(table->column_count == 0);
     table->has_only_sweeps = true;
     table->column_count = sweeps->system_count;
-    table->columns = campaign_alloc(table->column_count * sizeof *table->columns);
+    table->columns = sim_allocate(table->column_count * sizeof *table->columns);
 
     struct report_cell *targets = add_row(table, "", "target")->cells;
     for (uint32_t system = 0; system < sweeps->system_count; system++) {
         const struct campaign *campaign = sweeps->campaigns[system];
-        table->columns[system].title = campaign_text_copy(sweeps->systems[system].text);
+        table->columns[system].title = sim_copy_text(sweeps->systems[system].text);
         targets[system].text = report_systems_describe(
             campaign_run_options_of(&campaign->options->plan, campaign->tallies[0].scenario));
     }

@@ -4,7 +4,7 @@
 #include "reports/db/db_figures.h"
 #include "reports/db/db_state.h"
 #include "sim/base/affixes.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/statistics/point_values.h"
@@ -312,7 +312,7 @@ bool report_sweeps_init(struct report_sweeps *sweeps, struct report_loaded *cons
                         const char *const *paths, uint32_t count, char error[REPORT_TEXT_MAX])
 {
     *sweeps = (struct report_sweeps){.system_count = count};
-    base_arena_init(&sweeps->arena, &campaign_memory);
+    base_arena_init(&sweeps->arena, &sim_memory);
     sweeps->campaigns = new_items(sweeps, count, sizeof(struct campaign *));
     sweeps->systems = new_items(sweeps, count, sizeof *sweeps->systems);
     size_t tally_count = 0;

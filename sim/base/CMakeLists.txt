@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 target_sources(faultline_sim PRIVATE
     affinity.c
+    base64.c
     budget.c
     bulk_hash.c
     child_wait.c
@@ -27,5 +28,7 @@ target_sources(faultline_sim PRIVATE
     tcp_congestion.c
     spelling.c
     text.c
+    text_file.c
     trim.c
+    utf8.c
 )

@@ -181,11 +181,6 @@ bool sim_guard_is_foreign(const char *path)
 
 /* --- outputs --- */
 
-static char *copy_text(const char *text)
-{
-    return memcpy(sim_allocate(strlen(text) + 1), text, strlen(text) + 1);
-}
-
 /* Like realpath, also for a file that does not exist yet, to which a link may already point. */
 static char *resolve(const char *given)
 {
@@ -211,7 +206,7 @@ static char *resolve(const char *given)
             return whole;
         }
     }
-    return copy_text(path);
+    return sim_copy_text(path);
 }
 
 static void start_guard(void)
@@ -237,8 +232,8 @@ void sim_guard_output(const char *option, const char *path, enum sim_output_kind
     guard.outputs =
         sim_grow(guard.outputs, &guard.output_capacity, guard.output_count + 1, sizeof *guard.outputs);
     struct output *output = &guard.outputs[guard.output_count++];
-    *output = (struct output){.option = copy_text(option),
-                              .path = copy_text(path),
+    *output = (struct output){.option = sim_copy_text(option),
+                              .path = sim_copy_text(path),
                               .resolved = resolve(path),
                               .kind = kind,
                               .exists = exists,

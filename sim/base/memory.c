@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 void *sim_allocate(size_t size)
 {
@@ -37,7 +38,16 @@ void *sim_grow(void *array, uint32_t *capacity, uint32_t count, size_t size)
     return array;
 }
 
-void *sim_allocator_resize(void *context, void *block, size_t old_size, size_t size)
+char *sim_copy_text(const char *text)
+{
+    if (!text) {
+        return NULL;
+    }
+    size_t size = strlen(text) + 1;
+    return memcpy(sim_allocate(size), text, size);
+}
+
+static void *resize_for_core(void *context, void *block, size_t old_size, size_t size)
 {
     (void)context;
     (void)old_size;
@@ -47,3 +57,5 @@ void *sim_allocator_resize(void *context, void *block, size_t old_size, size_t s
     }
     return sim_resize(block, size);
 }
+
+const struct base_allocator sim_memory = {.resize = resize_for_core};

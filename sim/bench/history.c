@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/bench/history.h"
 
+#include "sim/base/memory.h"
 #include "sim/base/random.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/check/histories/linear.h"
 
@@ -72,9 +72,9 @@ static void make(struct maker *maker, const struct bench_history_options *option
         maker->values[i] = check_values_enter(&maker->recording.values, base_bytes_of(text));
     }
     maker->once = check_values_enter(&maker->recording.values, base_bytes_of("once"));
-    maker->state = campaign_alloc(options->keys * sizeof maker->state[0]);
-    maker->open = campaign_alloc(options->clients * sizeof maker->open[0]);
-    maker->is_early = campaign_alloc(options->clients * sizeof maker->is_early[0]);
+    maker->state = sim_allocate(options->keys * sizeof maker->state[0]);
+    maker->open = sim_allocate(options->clients * sizeof maker->open[0]);
+    maker->is_early = sim_allocate(options->clients * sizeof maker->is_early[0]);
     for (uint32_t i = 0; i < options->keys; i++) {
         maker->state[i] = maker->recording.initial;
     }

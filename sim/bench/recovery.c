@@ -3,7 +3,7 @@
 
 #include "core/raft/raft.h"
 #include "core/wal/wal.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/disk/disk.h"
 #include "sim/world/memory/heap.h"
@@ -54,8 +54,8 @@ static void write_log(struct machine *machine, const struct bench_recovery_optio
     struct wal *wal = wal_new(wal_options, sim_heap_allocator(machine->heap), sim_disk_table(machine->disk));
     (void)wal_create(wal, &(struct wal_metadata){.member_id = 1, .cluster_id = 1});
     finish(machine, wal);
-    struct raft_entry *entries = campaign_alloc(options->entries_per_save * sizeof entries[0]);
-    uint8_t *data = campaign_alloc(options->entry_bytes);
+    struct raft_entry *entries = sim_allocate(options->entries_per_save * sizeof entries[0]);
+    uint8_t *data = sim_allocate(options->entry_bytes);
     for (uint32_t written = 0; written < options->entries;) {
         uint32_t left = options->entries - written;
         uint32_t count = left < options->entries_per_save ? left : options->entries_per_save;

@@ -149,7 +149,7 @@ static uint64_t share_boot(void *context)
 static void send_interim(const struct script_outcome *outcome)
 {
     static bool has_interim; /* Most seeds only withdraw what they never sent. */
-    struct base_buffer result = {.allocator = &campaign_memory};
+    struct base_buffer result = {.allocator = &sim_memory};
     if (outcome) {
         campaign_result_put(&result, outcome, "");
     }
@@ -219,7 +219,7 @@ static void run_task(void *context, uint64_t number, struct base_buffer *result)
     if (may_confirm || (has_failed && repeats)) {
         send_interim(&outcome);
     }
-    struct base_buffer details = {.allocator = &campaign_memory};
+    struct base_buffer details = {.allocator = &sim_memory};
     if (repeats) {
         campaign_watch_begin();
         sim_target_repeat(plan->target, true);
@@ -339,7 +339,7 @@ static bool recall(struct campaign *campaign, uint64_t task)
     const struct campaign_options *options = campaign->options;
     struct base_buffer result = {0};
     bool goes_on = true;
-    base_buffer_init(&result, &campaign_memory);
+    base_buffer_init(&result, &sim_memory);
     while (goes_on && campaign->recalled < options->known_count &&
            options->known[campaign->recalled] < task) {
         uint64_t known = options->known[campaign->recalled++];
@@ -442,7 +442,7 @@ static bool take_interim(void *context, uint64_t number, struct base_bytes bytes
 static void add_gap(struct campaign *campaign, const char *sentence)
 {
     campaign->gaps = campaign_grow(campaign->gaps, campaign->gap_count, sizeof campaign->gaps[0]);
-    campaign->gaps[campaign->gap_count++] = campaign_text_copy(sentence);
+    campaign->gaps[campaign->gap_count++] = sim_copy_text(sentence);
 }
 
 /* A stuck run is not judged, as it would have been at the end of its own budget. */
@@ -568,8 +568,8 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
         return false;
     }
     campaign->tally_count = campaign->plan.unit_count;
-    campaign->tallies = campaign_alloc(campaign->tally_count * sizeof campaign->tallies[0]);
-    campaign->paces = campaign_alloc(campaign->tally_count * sizeof campaign->paces[0]);
+    campaign->tallies = sim_allocate(campaign->tally_count * sizeof campaign->tallies[0]);
+    campaign->paces = sim_allocate(campaign->tally_count * sizeof campaign->paces[0]);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         campaign->paces[i] = (struct campaign_pace){.planned_count = planned_count_of(&campaign->plan, i)};
         campaign_tally_init(&campaign->tallies[i], &campaign->plan.units[i]);

@@ -80,7 +80,7 @@ struct campaign_metric campaign_claim_pool(const struct campaign *campaign, cons
             campaign_claim_is_measured(scenario, claim, metric)) {
             all.name = some->name;
             all.declared = some->declared;
-            all.values = campaign_resize(all.values, (all.count + some->count) * sizeof all.values[0]);
+            all.values = sim_resize(all.values, (all.count + some->count) * sizeof all.values[0]);
             memcpy(all.values + all.count, some->values, some->count * sizeof all.values[0]);
             all.count += some->count;
         }

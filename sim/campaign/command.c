@@ -24,7 +24,7 @@ void campaign_command_add_word(struct campaign_command *command, const struct ca
     assert(value || !has_value);
     command->words = campaign_grow(command->words, command->count, sizeof command->words[0]);
     command->words[command->count++] =
-        (struct campaign_word){.option = option, .value = has_value ? campaign_text_copy(value) : NULL};
+        (struct campaign_word){.option = option, .value = has_value ? sim_copy_text(value) : NULL};
 }
 
 void campaign_command_add(struct campaign_command *command, enum campaign_option_id id, const char *value)

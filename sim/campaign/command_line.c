@@ -2,9 +2,9 @@
 #define _XOPEN_SOURCE 700
 #include "sim/campaign/command_line.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/print.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,7 +33,7 @@ char *campaign_program_find(const char *name)
     for (folders = folders ? folders : "/bin:/usr/bin";; folders++) {
         size_t length = strcspn(folders, ":");
         size_t size = length + strlen(name) + sizeof "./";
-        char *path = campaign_alloc(size);
+        char *path = sim_allocate(size);
         struct stat facts;
         (void)snprintf(path, size, "%.*s%s/%s", (int)length, folders, length == 0 ? "." : "", name);
         if (stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && access(path, X_OK) == 0) {

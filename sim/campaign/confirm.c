@@ -2,7 +2,7 @@
 #define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/campaign/confirm.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/rerun.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
@@ -94,7 +94,7 @@ bool campaign_confirm_is_repeated(const struct campaign_unit *unit, const struct
 /* Tallies the run alone, as the parent will, so that both accept the same findings and describe the same failure. */
 static void init_tally(struct campaign_tally *tally, const struct campaign_failed_run *run)
 {
-    struct base_buffer bytes = {.allocator = &campaign_memory};
+    struct base_buffer bytes = {.allocator = &sim_memory};
     struct campaign_result result;
     campaign_result_put(&bytes, run->outcome, "");
     campaign_result_get(&result, base_buffer_view(&bytes));

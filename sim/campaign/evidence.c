@@ -33,7 +33,7 @@ void campaign_evidence_add(struct campaign_tally *tally, uint64_t seed, const st
         }
     }
 
-    char *texts = campaign_alloc(CHECK_LIMIT_TEXT_MAX);
+    char *texts = sim_allocate(CHECK_LIMIT_TEXT_MAX);
     struct check_evidence evidence = check_evidence_decode(stored, texts);
     if (!has_room(tally, &evidence)) {
         free(texts);
@@ -43,7 +43,7 @@ void campaign_evidence_add(struct campaign_tally *tally, uint64_t seed, const st
     assert(!tally->unused); /* The array is about to move. */
     size_t slot = tally->evidence_count++;
     tally->evidence = campaign_grow(tally->evidence, slot, sizeof *tally->evidence);
-    tally->evidence[slot] = (struct campaign_evidence){evidence, texts, 1, seed, campaign_text_copy(stored->text)};
+    tally->evidence[slot] = (struct campaign_evidence){evidence, texts, 1, seed, sim_copy_text(stored->text)};
 }
 
 void campaign_evidence_release(struct campaign_tally *tally)

@@ -3,8 +3,8 @@
 
 #include "sim/base/affixes.h"
 #include "sim/base/console.h"
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/verdicts/remedies.h"
 #include "sim/check/finding/broken_rule.h"
 #include "sim/check/finding/cause.h"
@@ -104,7 +104,7 @@ char *campaign_failure_line(const struct campaign_failure *failure)
 {
     struct campaign_failure_text text;
     const size_t capacity = sizeof text + 80;
-    char *line = campaign_alloc(capacity);
+    char *line = sim_allocate(capacity);
     campaign_failure_text(failure, &text);
     (void)snprintf(line, capacity, "%s%s", text.doubt[0] != '\0' ? CHECK_UNCONFIRMED : "", text.rule);
     append(line, capacity, "; likely cause: ", text.cause);

@@ -28,7 +28,7 @@ static void add(struct campaign_files *files, const char *path, bool is_named)
     }
     files->paths = campaign_grow(files->paths, files->count, sizeof files->paths[0]);
     files->is_named = campaign_grow(files->is_named, files->count, sizeof files->is_named[0]);
-    files->paths[files->count] = campaign_text_copy(path);
+    files->paths[files->count] = sim_copy_text(path);
     files->is_named[files->count] = is_named;
     files->count++;
 }
@@ -48,7 +48,7 @@ static char **names_in(const char *folder, size_t *count, int *error)
     while (handle && (errno = 0, entry = readdir(handle)) != NULL) {
         if (entry->d_name[0] != '.') {
             names = campaign_grow(names, *count, sizeof names[0]);
-            names[(*count)++] = campaign_text_copy(entry->d_name);
+            names[(*count)++] = sim_copy_text(entry->d_name);
         }
     }
     *error = errno;
@@ -82,7 +82,7 @@ static int add_folder(struct campaign_files *files, const char *folder)
     }
     for (size_t i = 0; i < count && error == 0; i++) {
         size_t size = folder_size + strlen(names[i]) + 2;
-        char *path = campaign_alloc(size);
+        char *path = sim_allocate(size);
         (void)snprintf(path, size, "%.*s/%s", (int)folder_size, folder, names[i]);
         struct stat facts;
         bool exists = stat(path, &facts) == 0;

@@ -3,7 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/finding_json.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/check/finding/others.h"
 #include "sim/world/options.h"
@@ -179,10 +179,10 @@ static char *decode_bytes(const json_t *value, size_t *size)
 {
     if (json_is_string(value)) {
         *size = json_string_length(value);
-        return campaign_text_copy(json_string_value(value));
+        return sim_copy_text(json_string_value(value));
     }
     *size = json_array_size(value);
-    char *bytes = campaign_alloc(*size + 1);
+    char *bytes = sim_allocate(*size + 1);
     for (size_t at = 0; at < *size; at++) {
         bytes[at] = (char)json_integer_value(json_array_get(value, at));
     }

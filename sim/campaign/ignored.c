@@ -21,7 +21,7 @@ void campaign_ignored_add(struct campaign_plan *plan, const char *sentence)
         plan->ignored[slot] = plan->ignored[slot - 1];
         slot--;
     }
-    plan->ignored[slot] = campaign_text_copy(sentence);
+    plan->ignored[slot] = sim_copy_text(sentence);
 }
 
 /* `path` may be NULL. */

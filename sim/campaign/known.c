@@ -3,11 +3,12 @@
 
 #include "sim/base/affixes.h"
 #include "sim/base/encoding.h"
+#include "sim/base/text_file.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/finding/broken_rule.h"
 #include "sim/check/rule_names.h"
 #include "sim/check/signature.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -17,43 +18,22 @@
 
 enum { BYTES_MAX = 1 << 20 };
 
-/* Stores the file as UTF-8 in `*text`, for free(). Returns NULL, or why it cannot. */
-static const char *read_text(const char *path, char **text)
+/* Returns the text, for free(); or NULL, and sets `why`. */
+static char *read_text(const char *path, const char **why)
 {
-    *text = campaign_alloc(BYTES_MAX + 1);
     struct stat facts;
     /* A user's file of that name keeps its meaning. */
     if (strcmp(path, CHECK_KNOWN_SHIPPED) == 0 && (stat(path, &facts) != 0 || S_ISDIR(facts.st_mode))) {
-        memcpy(*text, CHECK_KNOWN_SHIPPED, sizeof CHECK_KNOWN_SHIPPED);
-        return NULL;
+        return sim_copy_text(CHECK_KNOWN_SHIPPED);
     }
-    FILE *file = fopen(path, "rb");
-    if (!file) {
-        return strerror(errno);
-    }
-    size_t size = fread(*text, 1, BYTES_MAX + 1, file);
-    const char *why = ferror(file)       ? strerror(errno)
-                      : size > BYTES_MAX ? "found more than 1 MiB, the limit"
-                                         : NULL;
-    (void)fclose(file);
-    if (why) {
-        return why;
-    }
-    if (sim_encoding_is_utf16(*text, size)) {
-        char *converted = campaign_alloc(size / 2 * 3 + 1);
-        size = sim_encoding_from_utf16(converted, *text, size);
-        free(*text);
-        *text = converted;
-    }
-    sim_encoding_fix_newlines(*text, size);
-    return memchr(*text, '\0', size) ? "found a zero byte, expected text" : NULL;
+    return sim_read_text(path, BYTES_MAX, why);
 }
 
 static char *trim(char *line)
 {
     line += sim_encoding_mark_size(line, strlen(line));
     line += strspn(line, " \t");
-    for (size_t size = strlen(line); size > 0 && strchr(" \t\r", line[size - 1]); size--) {
+    for (size_t size = strlen(line); size > 0 && strchr(" \t", line[size - 1]); size--) {
         line[size - 1] = '\0';
     }
     return line;
@@ -108,7 +88,7 @@ static const char *read_scope(char **line, struct check_scope *scope)
                    "once";
         }
         *end = '\0';
-        *field = campaign_text_copy(trim(strchr(*line, ':') + 1));
+        *field = sim_copy_text(trim(strchr(*line, ':') + 1));
         *line = trim(end + 1);
         if (**field == '\0') {
             return "a name after the colon of each scope";
@@ -125,7 +105,7 @@ static const char *read_scope(char **line, struct check_scope *scope)
 /* Returns NULL, or what was expected. */
 static const char *add_entry(struct check_known *known, char *line, const char *path, unsigned number)
 {
-    struct check_scope scope = {.path = campaign_text_copy(path), .line = number};
+    struct check_scope scope = {.path = sim_copy_text(path), .line = number};
     const char *expected = read_scope(&line, &scope);
     bool names_rule = scope.cause && strcmp(scope.cause, CHECK_NO_CAUSE) != 0;
     if (!expected && !names_checker(line) && strcmp(line, CHECK_KNOWN_SHIPPED) != 0) {
@@ -142,14 +122,14 @@ static const char *add_entry(struct check_known *known, char *line, const char *
     known->patterns = campaign_grow(known->patterns, known->count, sizeof known->patterns[0]);
     known->scopes = campaign_grow(known->scopes, known->count, sizeof scope);
     known->scopes[known->count] = scope;
-    known->patterns[known->count++] = campaign_text_copy(line);
+    known->patterns[known->count++] = sim_copy_text(line);
     return NULL;
 }
 
 static bool add_file(const char *path, struct check_known *out, char *error, size_t size)
 {
-    char *text = NULL;
-    const char *why = read_text(path, &text);
+    const char *why = NULL;
+    char *text = read_text(path, &why);
     bool is_good = !why;
     if (why) {
         (void)snprintf(error, size, "%s: %s", path, why);

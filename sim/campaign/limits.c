@@ -371,7 +371,7 @@ void campaign_limits_print_short(FILE *out, const struct campaign_tally *tallies
     count = drop_summarised(tallies, tally_count, all, count);
     count = print_missing_syncs(out, tallies, tally_count, all, count);
     count = print_unlearned_replies(out, tallies, tally_count, all, count);
-    struct campaign_limit *notes = campaign_alloc((count + 1) * sizeof *notes);
+    struct campaign_limit *notes = sim_allocate((count + 1) * sizeof *notes);
     size_t note_count = 0;
     size_t exemption_count = 0;
     for (size_t i = 0; i < count; i++) {

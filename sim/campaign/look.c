@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/look.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/part.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/rerun.h"
@@ -50,7 +50,7 @@ static void put_events(struct base_buffer *buffer, const struct campaign_event *
 static char *get_text(struct base_reader *reader)
 {
     struct base_bytes bytes = base_get_bytes(reader);
-    char *text = campaign_alloc(bytes.size + 1);
+    char *text = sim_allocate(bytes.size + 1);
     if (bytes.size > 0) {
         memcpy(text, bytes.data, bytes.size);
     }
@@ -69,7 +69,7 @@ static void get_events(struct base_reader *reader, struct campaign_failure *fail
 {
     assert(!failure->events);
     failure->event_count = base_get_u64(reader);
-    failure->events = campaign_alloc(failure->event_count * sizeof failure->events[0]);
+    failure->events = sim_allocate(failure->event_count * sizeof failure->events[0]);
     for (size_t i = 0; i < failure->event_count; i++) {
         struct campaign_event *event = &failure->events[i];
         event->time_ns = base_get_u64(reader);
@@ -210,7 +210,7 @@ static void get_details(struct base_bytes details, struct campaign_failure *fail
     }
     char *stacks = get_text(&reader);
     free(failure->stacks);
-    failure->stacks = stacks[0] != '\0' ? campaign_text_copy(stacks) : NULL;
+    failure->stacks = stacks[0] != '\0' ? sim_copy_text(stacks) : NULL;
     free(stacks);
 }
 
@@ -242,11 +242,11 @@ static void add_unmet(struct view *view)
     for (size_t i = 0; i < tally->sometimes_count && campaign_tally_is_whole(tally); i++) {
         struct campaign_sometimes *sometimes = &tally->sometimes[i];
         if (sometimes->runs_true == 0 && view->count - view->failed < 2 * CAMPAIGN_LOOKS_MAX) {
-            sometimes->instead = campaign_alloc(sizeof *sometimes->instead);
+            sometimes->instead = sim_allocate(sizeof *sometimes->instead);
             *sometimes->instead = (struct campaign_failure){.kind = CAMPAIGN_VIOLATED,
                                                             .seed = view->look->seed,
                                                             .judge = CHECK_EXPECT,
-                                                            .sentence = campaign_text_copy(sometimes->name)};
+                                                            .sentence = sim_copy_text(sometimes->name)};
             view->failures[view->count++] = sometimes->instead;
         }
     }

@@ -2,7 +2,7 @@
 #include "sim/campaign/names.h"
 
 #include "sim/campaign/memory.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -71,7 +71,7 @@ static char *whole_note(struct base_bytes note)
 {
     static const char lead[] = "note: ";
     size_t size = sizeof lead + strlen("\\x00") * note.size;
-    char *text = memcpy(campaign_alloc(size), lead, sizeof lead);
+    char *text = memcpy(sim_allocate(size), lead, sizeof lead);
     size_t used = strlen(text);
     note.size -= note.data[note.size - 1] == '\n';
     for (size_t start = 0, end = 0; start < note.size; start = ++end) {
@@ -83,7 +83,7 @@ static char *whole_note(struct base_bytes note)
             text[used++] = (char)note.data[end];
         }
     }
-    return campaign_resize(text, used + 1);
+    return sim_resize(text, used + 1);
 }
 
 char *campaign_names_whole_text(const struct campaign_names *names, const struct sim_recorder *recorder,
@@ -92,9 +92,9 @@ char *campaign_names_whole_text(const struct campaign_names *names, const struct
     if (event->kind == SIM_EVENT_NOTE && event->text.size > 0) {
         return whole_note(event->text);
     }
-    char *text = campaign_resize(NULL, size);
+    char *text = sim_resize(NULL, size);
     campaign_names_text(names, recorder, event, text, size);
-    return campaign_resize(text, strlen(text) + 1);
+    return sim_resize(text, strlen(text) + 1);
 }
 
 void campaign_names_print(const char *text, int indent, FILE *out)

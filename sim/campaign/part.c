@@ -4,7 +4,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/part.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/text.h"

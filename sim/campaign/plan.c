@@ -205,12 +205,12 @@ static bool is_required(const struct campaign_plan *plan, const char *path)
 static bool add_files(struct campaign_plan *plan, const struct campaign_files *files,
                       const struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
-    char **errors = campaign_alloc((files->count + 1) * sizeof errors[0]);
-    bool *is_empty = campaign_alloc((files->count + 1) * sizeof is_empty[0]);
+    char **errors = sim_allocate((files->count + 1) * sizeof errors[0]);
+    bool *is_empty = sim_allocate((files->count + 1) * sizeof is_empty[0]);
     for (size_t i = 0; i < files->count; i++) {
         bool needs_scenario = files->is_named[i] && !options->second_fuzzer;
         bool is_added = add_file(plan, files->paths[i], needs_scenario, options, error);
-        errors[i] = is_added ? NULL : campaign_text_copy(error);
+        errors[i] = is_added ? NULL : sim_copy_text(error);
         is_empty[i] = is_added && !files->is_named[i] && script_count(plan->files[plan->file_count - 1]) == 0;
     }
     bool is_good = true;

@@ -4,6 +4,7 @@
 
 #include "sim/base/console.h"
 #include "sim/base/console_filter.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/checked.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/claims.h"
@@ -16,7 +17,6 @@
 #include "sim/campaign/limits.h"
 #include "sim/campaign/lock_table.h"
 #include "sim/campaign/look.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/modes/advice.h"
 #include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/measured.h"

@@ -4,8 +4,8 @@
 #define _GNU_SOURCE
 #include "sim/campaign/recordings.h"
 
+#include "sim/base/memory.h"
 #include "sim/base/private_values.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/result.h"
 #include "sim/script/run/account.h"
 #include "sim/target/target.h"
@@ -223,7 +223,7 @@ static struct slot *claim(struct run_key key)
 static void complete(struct slot *slot, const struct script_outcome *outcome)
 {
     struct base_buffer bytes;
-    base_buffer_init(&bytes, &campaign_memory);
+    base_buffer_init(&bytes, &sim_memory);
     campaign_result_put(&bytes, outcome, "");
     slot->outcome = (struct base_bytes){keep(slot, bytes.data, bytes.size), bytes.size};
     base_buffer_release(&bytes);
@@ -313,7 +313,7 @@ static void play(const struct slot *slot, struct sim_sink *sink)
 
 static void own_text(const char **text)
 {
-    *text = *text ? campaign_text_copy(*text) : NULL;
+    *text = *text ? sim_copy_text(*text) : NULL;
 }
 
 /* A result borrows its texts, and an outcome owns them. */
@@ -338,7 +338,7 @@ static struct script_outcome outcome_of(const struct slot *slot)
     }
 
     if (slot->account.size > 0) {
-        outcome->account = memcpy(campaign_alloc(slot->account.size), slot->account.data, slot->account.size);
+        outcome->account = memcpy(sim_allocate(slot->account.size), slot->account.data, slot->account.size);
     }
     return result.outcome;
 }

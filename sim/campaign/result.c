@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/result.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/finding_json.h"
-#include "sim/campaign/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -112,7 +112,7 @@ static void get_coverage(struct base_reader *reader, struct script_outcome *outc
         counts[place] = base_get_u32(reader);
     }
     if (count > 0) {
-        outcome->coverage = campaign_alloc(sizeof *outcome->coverage);
+        outcome->coverage = sim_allocate(sizeof *outcome->coverage);
         memcpy(outcome->coverage, counts, sizeof counts);
     }
 }
@@ -177,27 +177,27 @@ void campaign_result_put(struct base_buffer *buffer, const struct script_outcome
 static void get_lists(struct base_reader *reader, struct script_outcome *outcome)
 {
     outcome->metric_count = base_get_u32(reader);
-    outcome->metrics = campaign_alloc(outcome->metric_count * sizeof outcome->metrics[0]);
+    outcome->metrics = sim_allocate(outcome->metric_count * sizeof outcome->metrics[0]);
     for (uint32_t i = 0; i < outcome->metric_count; i++) {
         outcome->metrics[i].name = get_text(reader);
         outcome->metrics[i].value = get_double(reader);
         outcome->metrics[i].time_ns = base_get_u64(reader);
     }
     outcome->sometimes_count = base_get_u32(reader);
-    outcome->sometimes = campaign_alloc(outcome->sometimes_count * sizeof outcome->sometimes[0]);
+    outcome->sometimes = sim_allocate(outcome->sometimes_count * sizeof outcome->sometimes[0]);
     for (uint32_t i = 0; i < outcome->sometimes_count; i++) {
         outcome->sometimes[i].name = get_text(reader);
         outcome->sometimes[i].was_true = base_get_u8(reader) != 0;
     }
     outcome->drawn_count = base_get_u32(reader);
-    outcome->drawn = campaign_alloc(outcome->drawn_count * sizeof outcome->drawn[0]);
+    outcome->drawn = sim_allocate(outcome->drawn_count * sizeof outcome->drawn[0]);
     for (uint32_t i = 0; i < outcome->drawn_count; i++) {
         outcome->drawn[i].name = get_text(reader);
         outcome->drawn[i].value = get_text(reader);
     }
     get_coverage(reader, outcome);
     outcome->limit_count = base_get_u32(reader);
-    outcome->limits = campaign_alloc(outcome->limit_count * sizeof outcome->limits[0]);
+    outcome->limits = sim_allocate(outcome->limit_count * sizeof outcome->limits[0]);
     for (uint32_t i = 0; i < outcome->limit_count; i++) {
         outcome->limits[i].kind = (enum check_limit_kind)base_get_u8(reader);
         outcome->limits[i].checkers = base_get_u64(reader);

@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/service_names.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/world/options.h"
 #include "sim/world/programs/services.h"
 
@@ -26,7 +26,7 @@ void campaign_service_names_learn(struct campaign_service_names **names, const s
         memcmp(event->text.data, SIM_SERVICE_NOTE, lead) != 0) {
         return;
     }
-    *names = *names ? *names : campaign_alloc(sizeof **names);
+    *names = *names ? *names : sim_allocate(sizeof **names);
     char *name = (*names)->by_number[sim_client_number(event->machine)];
     if (name[0] == '\0') {
         (void)snprintf(name, NAME_BYTES, "%.*s", (int)(event->text.size - lead),

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/sharding.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/blocks.h"
-#include "sim/campaign/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -110,7 +110,7 @@ static int compare(const void *a, const void *b)
 
 void campaign_deal(struct campaign_plan *plan, const struct campaign_cost *costs, size_t cost_count)
 {
-    struct card *cards = campaign_alloc(plan->unit_count * sizeof cards[0]);
+    struct card *cards = sim_allocate(plan->unit_count * sizeof cards[0]);
     for (size_t i = 0; i < plan->unit_count; i++) {
         cards[i].unit = &plan->units[i];
         cards[i].events = cost_count > 0 ? cost_of(cards[i].unit, costs, cost_count) : 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/campaign/varied_options.h"
 
-#include "sim/campaign/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -72,7 +72,7 @@ bool campaign_option_changes_no_run(const struct campaign_tally *tallies, size_t
                                     const struct campaign_tally *tally, const struct check_evidence *option)
 {
     assert(campaign_is_passed_option(option));
-    struct point *points = campaign_alloc(tally_count * sizeof *points);
+    struct point *points = sim_allocate(tally_count * sizeof *points);
     size_t count = 0;
     for (const struct campaign_tally *other = tallies; other < tallies + tally_count; other++) {
         if (is_same_grid(tally, other) && other->runs > other->inapplicable) {

@@ -150,7 +150,6 @@ target_sources(faultline_sim PRIVATE
     settings.c
     state.c
     table.c
-    utf8.c
     verdict.c
 )
 add_subdirectory(models)

@@ -44,7 +44,7 @@ static void reset_black_box(struct check *check, uint64_t checkers)
     free(check->generations);
     check->clients = checkers & check_with_fallback(CHECK_SEES_CLIENTS) ? check_clients_new(check) : NULL;
     check->peers = checkers & check_with_fallback(CHECK_SEES_PEER_TRAFFIC) ? check_peers_new() : NULL;
-    check->generations = checkers ? base_zalloc(&check_memory, sizeof *check->generations) : NULL;
+    check->generations = checkers ? base_zalloc(&sim_memory, sizeof *check->generations) : NULL;
 }
 
 void check_free(struct check *check)

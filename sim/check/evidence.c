@@ -4,7 +4,7 @@
 
 #include "sim/base/environment.h"
 #include "sim/check/state.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
 #include "sim/check/signature.h"
 #include "sim/check/state.h"
 #include "sim/check/states.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/check/verdict.h"
 
 #include <assert.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/markup.h"
 
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <assert.h>
 #include <limits.h>

@@ -8,7 +8,7 @@
 #include "sim/check/finding/others.h"
 #include "sim/check/finding/prose.h"
 #include "sim/check/table.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -115,7 +115,7 @@ static void put_message(struct base_buffer *out, const struct check_finding *fin
  * because a line may be all that tells two failures apart. So does the class of an anomaly. */
 static struct base_buffer whole_signature(const struct check_finding *finding)
 {
-    struct base_buffer out = {.allocator = &check_memory};
+    struct base_buffer out = {.allocator = &sim_memory};
     const char *slash = finding->location ? strrchr(finding->location, '/') : NULL;
     bool is_anomaly = finding->checker == CHECK_ISOLATION || finding->checker == CHECK_LOG;
     put_part(&out, "", check_info(finding->checker)->name, false);

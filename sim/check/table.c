@@ -129,16 +129,3 @@ void check_table_remove(struct check_table *table, uint64_t key)
     table->cells[hole] = (struct check_table_cell){0};
     table->count--;
 }
-
-static void *resize_block(void *context, void *block, size_t size_old, size_t size_new)
-{
-    (void)context;
-    (void)size_old;
-    if (size_new == 0) {
-        free(block);
-        return NULL;
-    }
-    return check_resize(block, 1, size_new);
-}
-
-const struct base_allocator check_memory = {.resize = resize_block};

@@ -5,6 +5,7 @@
 #define SIM_CHECK_TABLE_H
 
 #include "core/base/alloc.h"
+#include "sim/base/memory.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -26,8 +27,6 @@ struct check_table {
 
 /* `block` resized to `count` items of `size` bytes; never NULL for a count above 0. */
 void *check_resize(void *block, size_t count, size_t size);
-/* The same for what takes an allocator. */
-extern const struct base_allocator check_memory;
 /* The capacity that an array of `capacity` needs to hold `count`: doubled. */
 uint32_t check_grown(uint32_t capacity, uint32_t count);
 

@@ -2,7 +2,7 @@
 #include "sim/cluster/evidence.h"
 
 #include "sim/base/memory.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/cluster/differences.h"
 #include "sim/cluster/founders.h"
 #include "sim/cluster/logs.h"

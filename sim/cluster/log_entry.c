@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
+#define _GNU_SOURCE
 #include "sim/cluster/log_entry.h"
 
 #include "sim/base/affixes.h"
@@ -10,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <time.h>
 
 enum { YEARLESS = 2000 /* A leap year. */ };
@@ -41,10 +43,7 @@ static int digits(const char *text, int count)
 
 static int64_t days_since_1970(int year, int month, int day)
 {
-    int shifted_year = year - (month <= 2); /* It starts in March, so a leap day is its last. */
-    int day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    return INT64_C(365) * shifted_year + shifted_year / 4 - shifted_year / 100 + shifted_year / 400 +
-           day_of_year - 719468;
+    return timegm(&(struct tm){.tm_year = year - 1900, .tm_mon = month - 1, .tm_mday = day}) / (24 * 3600);
 }
 
 /* Reads "02:10:00.5+08:00", whose fraction and zone are optional. */
@@ -113,8 +112,15 @@ double cluster_log_duration(const char *text)
 
     uint64_t duration_ns = 0;
     bool has_unit = sim_duration_read(text, SIM_DURATION_GO, &duration_ns) && duration_ns > 0;
-    double seconds =
-        has_unit ? (double)duration_ns / 1e9 : strtod(text, NULL); /* zap can write plain seconds. */
+    double seconds = (double)duration_ns / 1e9;
+    if (!has_unit) { /* zap can write plain seconds. */
+        char *end = NULL;
+        seconds = strtod(text, &end);
+        bool has_unknown_unit = isalpha((unsigned char)*end) || (unsigned char)*end >= 0x80;
+        if (has_unknown_unit) {
+            return 0;
+        }
+    }
     return seconds <= SECONDS_MAX ? seconds : 0;
 }
 
@@ -453,7 +459,7 @@ bool cluster_log_entry_read(char *line, struct cluster_log_entry *out)
 {
     *out = (struct cluster_log_entry){0};
     make_plain(line);
-    char *text = unwrap_record(line + strspn(line, " \t\xef\xbb\xbf\xfe\xff"), out);
+    char *text = unwrap_record(line + strspn(line, " \t\xef\xbb\xbf"), out);
     text = skip_stamp(skip_label(text, out), out);
     bool has_known_prefix = out->has_time || out->source[0] != '\0';
     if (read_json(text, out) || read_console(text, out) || read_plain(text, out) ||

@@ -5,6 +5,7 @@
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_file.h"
 #include "sim/cluster/log_writers.h"
 #include "sim/etcd/config/config.h"
 
@@ -404,33 +405,41 @@ static void end_line(struct cluster_logs *logs, char line[LINE_BYTES], size_t us
     read_line(logs, line);
 }
 
-/* A line ends with LF, CR LF or CR. */
-static void read_lines(struct cluster_logs *logs, FILE *in)
+/* Returns false if the log does not fit its byte order mark. */
+static bool read_lines(struct cluster_logs *logs, FILE *in)
 {
-    char *chunk = sim_allocate(CHUNK_BYTES + 1);
+    uint8_t *chunk = sim_allocate(CHUNK_BYTES);
+    struct sim_decoder decoder = {0};
+    struct base_buffer text = {.allocator = &sim_memory};
     char line[LINE_BYTES];
     size_t used = 0;
-    bool follows_return = false;
-    for (size_t size; (size = fread(chunk, 1, CHUNK_BYTES, in)) > 0;) {
-        chunk[size] = '\0';
-        for (const char *at = chunk; at < chunk + size; at++) {
-            size_t part_size = strcspn(at, "\r\n");
+    bool is_valid = true;
+    for (size_t size = 1; size > 0 && is_valid; base_buffer_reset(&text)) {
+        size = fread(chunk, 1, CHUNK_BYTES, in);
+        is_valid = sim_decoder_add(&decoder, (struct base_bytes){chunk, size}, &text);
+        const char *end = (const char *)base_buffer_extend(&text, 1);
+        text.data[text.size - 1] = '\0';
+
+        for (const char *at = (const char *)text.data; at < end; at++) {
+            size_t part_size = strcspn(at, "\n");
             used = append(line, used, at, part_size);
             at += part_size;
-            if (*at == '\0') { /* Dropping zero bytes turns PowerShell's UTF-16 into ASCII. */
-                continue;
-            }
 
-            bool completes_pair = follows_return && used == 0 && *at == '\n';
-            if (!completes_pair) {
+            /* A power loss leaves zeros in a log, and the next record follows them without a newline. */
+            bool is_cut_by_zeros = at < end && *at == '\0' && used > 0;
+            if (*at == '\n' || is_cut_by_zeros) {
                 end_line(logs, line, used);
+                logs->writers->line -= is_cut_by_zeros;
+                used = 0;
             }
-            follows_return = *at == '\r';
-            used = 0;
         }
     }
     end_line(logs, line, used);
+
+    base_buffer_release(&text);
+    sim_decoder_release(&decoder);
     free(chunk);
+    return is_valid;
 }
 
 const char *cluster_logs_read(struct cluster_logs *logs, const char *path, const char *name, json_t *evidence)
@@ -452,12 +461,15 @@ const char *cluster_logs_read(struct cluster_logs *logs, const char *path, const
     writers->forward_count = writers->backward_count = 0;
     writers->census.file = (struct cluster_file_census){.name = name};
     uint32_t first_writer = writers->count;
-    read_lines(logs, in);
+    bool is_decoded = read_lines(logs, in);
     bool has_failed = ferror(in) != 0;
     (void)fclose(in);
 
     if (has_failed) {
         return "cannot be read to its end";
+    }
+    if (!is_decoded) {
+        return SIM_TEXT_UNDECODABLE;
     }
     if (writers->backward_count > 4 * writers->forward_count + 2) {
         return "found the newest lines first, as from journalctl -r; reverse the file with tac";

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/branch.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/text.h"
 
 #include <stdlib.h>
@@ -18,7 +18,7 @@ static char *split(char *text, char separator)
 
 bool cmd_branch_parse(const char *text, struct script_variation *out)
 {
-    char *time = campaign_text_copy(text);
+    char *time = sim_copy_text(text);
     const char *seed = split(time, ':');
     bool is_good =
         seed && campaign_text_duration(time, &out->branch_ns) && campaign_text_u64(seed, &out->branch_seed);
@@ -28,7 +28,7 @@ bool cmd_branch_parse(const char *text, struct script_variation *out)
 
 bool cmd_branch_omit(const char *list, struct script_faults *faults)
 {
-    char *copy = campaign_text_copy(list);
+    char *copy = sim_copy_text(list);
     bool is_good = true;
     for (char *word = strcmp(list, "none") == 0 ? NULL : copy; word && is_good;) {
         char *rest = split(word, ',');

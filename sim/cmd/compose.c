@@ -3,7 +3,7 @@
 #include "sim/cmd/compose.h"
 
 #include "sim/base/environment.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/dry_run.h"
 #include "sim/cmd/find.h"
@@ -34,7 +34,7 @@ static const char *join_files(const char *files, const char *path)
         return path;
     }
     size_t size = strlen(files) + strlen(path) + 2;
-    char *joined = campaign_alloc(size);
+    char *joined = sim_allocate(size);
     (void)snprintf(joined, size, "%s:%s", files, path);
     const char *copy = keep(json_string_nocheck(joined));
     free(joined);
@@ -111,7 +111,7 @@ static const char **copy_paths(const struct campaign_plan_options *options)
         struct copy *next;
         const char *paths[];
     } * copies;
-    struct copy *copy = campaign_alloc(sizeof *copy + options->path_count * sizeof copy->paths[0]);
+    struct copy *copy = sim_allocate(sizeof *copy + options->path_count * sizeof copy->paths[0]);
     copy->next = copies;
     copies = copy;
     for (uint32_t i = 0; i < options->path_count; i++) {
@@ -178,7 +178,7 @@ static const char *name_of(const char *setting)
 static const char *pin_of(const char *name, const char *value)
 {
     size_t size = strlen(name) + strlen(value) + 2;
-    char *setting = campaign_alloc(size);
+    char *setting = sim_allocate(size);
     (void)snprintf(setting, size, "%s=%s", name, value);
     char *pin = sim_setting_pin(setting);
     const char *copy = keep(json_string_nocheck(pin));

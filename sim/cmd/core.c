@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/core_checks.h"
 #include "sim/cmd/embedded.h"
@@ -127,7 +127,7 @@ static int act(struct core *core, const struct cmd_line *arguments)
 int cmd_core(struct cmd_line *line)
 {
     static const struct cmd_setter setters[] = {{OPTION_LANGUAGE, set_language}, {0}};
-    struct core *core = campaign_alloc(sizeof *core);
+    struct core *core = sim_allocate(sizeof *core);
     core->folder = cmd_text(line, OPTION_NEW_CORE);
     core->wants_checks = cmd_has(line, OPTION_LIST_CHECKS);
     int status = cmd_plan_read(&core->plan, &line->command, setters) ? act(core, line) : CMD_WRONG;

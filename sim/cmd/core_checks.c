@@ -5,8 +5,8 @@
 #include "sim/cmd/core_checks.h"
 
 #include "reports/report.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/result.h"

@@ -4,7 +4,7 @@
 
 #include "reports/db/db_functions.h"
 #include "reports/write_error.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/server/host/functions.h"
 
 #include <errno.h>
@@ -90,7 +90,7 @@ void cmd_coverage_store(const struct sim_target *target, struct report_db *db, b
     for (uint32_t slot = 0; server_code_at(target, slot, &code); slot++) {
         count += code.symbols->count;
     }
-    bool *flag = *stored = is_first ? campaign_alloc((count + 1) * sizeof *flag) : *stored;
+    bool *flag = *stored = is_first ? sim_allocate((count + 1) * sizeof *flag) : *stored;
     for (uint32_t slot = 0; server_code_at(target, slot, &code); slot++) {
         for (uint32_t i = 0; i < code.symbols->count; i++, flag++) {
             bool is_reached = code.reached[i]; /* Workers set it meanwhile, so read it once. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/explain_functions.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/explain/experiments.h"
 #include "sim/server/host/functions.h"
@@ -61,7 +61,7 @@ void cmd_explain_functions(struct explanation *explanation)
     server_cover(target);
     (void)server_code_at(target, 0, &comparison.code);
     const struct symbols *symbols = comparison.code.symbols;
-    comparison.is_suspect = campaign_alloc(symbols->count * sizeof(bool));
+    comparison.is_suspect = sim_allocate(symbols->count * sizeof(bool));
     for (uint32_t i = 0; i < symbols->count; i++) {
         comparison.is_suspect[i] = symbols->functions[i].is_own;
     }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/cmd/file.h"
 
-#include "sim/campaign/memory.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -17,7 +17,7 @@ uint8_t *cmd_file_read(const char *path, const char *magic, size_t *size)
     }
     size_t capacity = 1 << 16;
     size_t magic_size = strlen(magic);
-    uint8_t *data = campaign_alloc(capacity);
+    uint8_t *data = sim_allocate(capacity);
     *size = fread(data, 1, magic_size, file);
     bool is_it = *size == magic_size && memcmp(data, magic, magic_size) == 0;
     size_t got;
@@ -25,7 +25,7 @@ uint8_t *cmd_file_read(const char *path, const char *magic, size_t *size)
         *size += got;
         if (*size == capacity) {
             capacity *= 2;
-            data = campaign_resize(data, capacity);
+            data = sim_resize(data, capacity);
         }
     }
     bool is_good = ferror(file) == 0;

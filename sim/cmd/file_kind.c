@@ -2,6 +2,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/file_kind.h"
 
+#include "sim/base/memory.h"
+#include "sim/base/text_file.h"
 #include "sim/cluster/log_entry.h"
 
 #include <regex.h>
@@ -13,9 +15,9 @@
 
 enum { HEAD_BYTES = 1 << 16, BOLT_MAGIC_OFFSET = 16 };
 
-/* Each applies to single lines. PowerShell and editors may put a byte order mark before the first. */
-#define SAMPLE_LINE "^[^ -~]*(# (HELP|TYPE) [a-z_]+ |etcd_[a-z0-9_]+(\\{.*\\})? +[0-9])"
-#define RETURN_LINE "^[^ -~]*([^#:]*[ \t;)}])?return([ \t{(\r]|$)"
+/* Each applies to single lines. */
+#define SAMPLE_LINE "^(# (HELP|TYPE) [a-z_]+ |etcd_[a-z0-9_]+(\\{.*\\})? +[0-9])"
+#define RETURN_LINE "^([^#:]*[ \t;)}])?return([ \t{(]|$)"
 #define SCENARIO_LINE "^[ \t]*(scenario|experiment)[ \t(\"']"
 #define DESCRIPTION_LINE "(^|[ \t{,])(cluster|sites|network|disk|data|metrics|load|objectives) *="
 #define DRIVER_LINE                                                                                          \
@@ -24,7 +26,7 @@ enum { HEAD_BYTES = 1 << 16, BOLT_MAGIC_OFFSET = 16 };
     "^(ETCD_[A-Z_]+=|(heartbeat-interval|election-timeout|initial-cluster|data-dir|listen-[a-z]+-urls):|"    \
     "cluster-init:|etcd-arg\\+?:|server: *[\"']?https://|(ExecStart=)?[^ =]*etcd( +-| *\\\\))"
 
-#define MANIFEST_LINE "^[^ -~]*(apiVersion|kind):"
+#define MANIFEST_LINE "^(apiVersion|kind):"
 #define SAVE_PAGES "save curl http://MEMBER:2379/metrics of each member"
 #define SAVE_BOTH SAVE_PAGES ", or etcd's log"
 
@@ -44,7 +46,7 @@ static const struct {
      "found a pod that starts etcd from a script, as OpenShift's does; pass its log (kubectl logs), which "
      "has the "
      "settings, or " SAVE_PAGES},
-    {{"^[^ -~]*kind: *KubeadmControlPlane"},
+    {{"^kind: *KubeadmControlPlane"},
      "found Cluster API's KubeadmControlPlane; pass its clusterConfiguration with the line \"kind: "
      "ClusterConfiguration\", or a node's /etc/kubernetes/manifests/etcd.yaml"},
     {{"^\\| +ENDPOINT +\\||^\\[\\{\"Endpoint\":|^[^ ]+:[0-9]+, [0-9a-f]+, 3\\.|^[^ ]+:[0-9]+ is "
@@ -76,16 +78,21 @@ static bool has_line(const char *text, const char *pattern)
     return is_found;
 }
 
-/* Turns UTF-16 into ASCII, as far as it is that, and each CR into a line end. */
-static void normalise(char *text, size_t size)
+/* Decodes the start of a file in place. A zero byte, such as a power loss leaves in a log, ends its line. */
+static void decode_head(char text[HEAD_BYTES + 1], size_t size)
 {
-    size_t kept = 0;
+    struct sim_decoder decoder = {0};
+    struct base_buffer decoded = {.allocator = &sim_memory};
+    (void)sim_decoder_add(&decoder, (struct base_bytes){(const uint8_t *)text, size}, &decoded);
+    (void)sim_decoder_add(&decoder, (struct base_bytes){0}, &decoded); /* The file's reader reports an error. */
+    sim_decoder_release(&decoder);
+
+    size = decoded.size < HEAD_BYTES ? decoded.size : HEAD_BYTES;
     for (size_t i = 0; i < size; i++) {
-        if (text[i] != '\0') {
-            text[kept++] = (char)(text[i] == '\r' ? '\n' : text[i]);
-        }
+        text[i] = (char)(decoded.data[i] == '\0' ? '\n' : decoded.data[i]);
     }
-    text[kept] = '\0';
+    text[size] = '\0';
+    base_buffer_release(&decoded);
 }
 
 static bool has_extension(const char *path, const char *wanted)
@@ -99,7 +106,7 @@ static char head[HEAD_BYTES + 1];
 
 static bool is_blank(void)
 {
-    return head[strspn(head, " \r\n")] == '\0';
+    return head[strspn(head, " \n")] == '\0';
 }
 
 static const char *find_advice(void)
@@ -157,7 +164,7 @@ enum cmd_file_kind cmd_file_kind_of(const char *path)
         return CMD_FILE_SNAPSHOT;
     }
 
-    normalise(head, size);
+    decode_head(head, size);
     if (has_line(head, SAMPLE_LINE)) {
         return CMD_FILE_METRICS;
     }

@@ -4,7 +4,7 @@
 #include "sim/cmd/file_roles.h"
 
 #include "sim/base/file_guard.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -31,7 +31,7 @@ static bool is_repeated(const struct use *uses, size_t count, struct use use)
 /* Returns the distinct options with a value, for free(). */
 static struct use *find_uses(const struct campaign_command *command, size_t *count)
 {
-    struct use *uses = campaign_alloc((command->count + 1) * sizeof *uses);
+    struct use *uses = sim_allocate((command->count + 1) * sizeof *uses);
     *count = 0;
     for (const struct campaign_word *word = command->words; word < command->words + command->count; word++) {
         if (!word->option || !word->value) {
@@ -81,7 +81,7 @@ static void announce_output(const struct use *use, bool has_db)
 /* Notes each part of the text that names a file. */
 static void note_parts(const char *text, const char *separators)
 {
-    char *copy = campaign_text_copy(text);
+    char *copy = sim_copy_text(text);
     char *rest = NULL;
     for (char *part = strtok_r(copy, separators, &rest); part; part = strtok_r(NULL, separators, &rest)) {
         sim_guard_input(part);

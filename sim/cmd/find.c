@@ -3,9 +3,9 @@
 #include "sim/cmd/find.h"
 
 #include "sim/base/affixes.h"
+#include "sim/base/memory.h"
 #include "sim/base/read_file.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/cmd/plan.h"
 #include "sim/etcd/release.h"
 #include "sim/script/catalogue/catalogue.h"
@@ -28,7 +28,7 @@ static const char *keep(const char *path)
 {
     static struct found *all;
     size_t size = strlen(path) + 1;
-    struct found *found = campaign_alloc(sizeof *found + size);
+    struct found *found = sim_allocate(sizeof *found + size);
     memcpy(found->path, path, size);
     found->next = all;
     all = found;

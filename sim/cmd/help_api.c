@@ -2,8 +2,8 @@
 #include "sim/cmd/help_api.h"
 
 #include "sim/base/console.h"
+#include "sim/base/memory.h"
 #include "sim/base/nearest.h"
-#include "sim/campaign/memory.h"
 #include "sim/cmd/cmd.h"
 #include "sim/script/reference.h"
 #include "sim/script/script.h"
@@ -113,7 +113,7 @@ static const char *nearest_call(const char *name)
 {
     uint32_t count = 0;
     const struct script_api_line *calls = script_api(&count);
-    const char **names = campaign_alloc(count * sizeof *names);
+    const char **names = sim_allocate(count * sizeof *names);
     for (uint32_t i = 0; i < count; i++) {
         names[i] = calls[i].name;
     }

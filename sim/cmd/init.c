@@ -118,7 +118,7 @@ static void add_text(struct init *init, const char *path, char *text)
 {
     struct cmd_example_files *files = &init->files;
     files->items = campaign_grow(files->items, files->count, sizeof *files->items);
-    files->items[files->count++] = (struct cmd_example_file){.path = campaign_text_copy(path),
+    files->items[files->count++] = (struct cmd_example_file){.path = sim_copy_text(path),
                                                              .data = (uint8_t *)text,
                                                              .size = strlen(text)};
 }
@@ -126,7 +126,7 @@ static void add_text(struct init *init, const char *path, char *text)
 static void add_embedded(struct init *init, const char *path, const char *from)
 {
     struct base_bytes bytes = cmd_embedded(from);
-    add_text(init, path, memcpy(campaign_alloc(bytes.size + 1), bytes.data, bytes.size));
+    add_text(init, path, memcpy(sim_allocate(bytes.size + 1), bytes.data, bytes.size));
 }
 
 /* A pull request or a deployment brings its own binaries, which a chosen release would conflict with. */
@@ -167,7 +167,7 @@ static void add_preparation(struct init *init, struct cmd_job *job, const char *
     char text[PATH_BYTES_MAX];
     (void)snprintf(text, sizeof text,
                    "# The CI job runs this script first, with sh -e, as root in Debian.\n# %s\n", purpose);
-    add_text(init, PREPARATION, campaign_text_copy(text));
+    add_text(init, PREPARATION, sim_copy_text(text));
     job->needs_preparation = true;
 }
 
@@ -212,7 +212,7 @@ static bool is_identical(const char *folder, const struct cmd_example_file *file
 {
     char path[PATH_BYTES_MAX];
     (void)snprintf(path, sizeof path, "%s/%s", folder, file->path);
-    uint8_t *bytes = campaign_alloc(file->size + 1);
+    uint8_t *bytes = sim_allocate(file->size + 1);
     FILE *in = fopen(path, "rb");
     bool is_same =
         in && fread(bytes, 1, file->size + 1, in) == file->size && memcmp(bytes, file->data, file->size) == 0;
@@ -579,7 +579,7 @@ static bool begin_project(struct init *init)
     add_editor_files(init);
     if (init->is_maelstrom) {
         add_text(init, init->server,
-                 campaign_text_copy(
+                 sim_copy_text(
                      "return {\n  protocol = \"maelstrom\",\n"
                      "  start = \"./node\", -- Your node, with its arguments.\n"
                      "  cluster = { members = 5 },\n"

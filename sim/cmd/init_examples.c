@@ -137,7 +137,7 @@ static char *apply(char *text, const struct edit *edit)
     const char *at = strstr(text, edit->old);
     assert(at);
     size_t size = strlen(text) + strlen(edit->replacement) + 1;
-    char *edited = campaign_alloc(size);
+    char *edited = sim_allocate(size);
     (void)snprintf(edited, size, "%.*s%s%s", (int)(at - text), text, edit->replacement,
                    at + strlen(edit->old));
     free(text);
@@ -148,11 +148,11 @@ static void add_embedded(struct cmd_example_files *files, const char *from, cons
                          const struct edit *edits)
 {
     struct base_bytes bytes = cmd_embedded(from);
-    char *text = memcpy(campaign_alloc(bytes.size + 1), bytes.data, bytes.size);
+    char *text = memcpy(sim_allocate(bytes.size + 1), bytes.data, bytes.size);
     for (const struct edit *edit = edits; edit && edit->old; edit++) {
         text = apply(text, edit);
     }
-    add(files, (struct cmd_example_file){campaign_text_copy(to), (uint8_t *)text, strlen(text),
+    add(files, (struct cmd_example_file){sim_copy_text(to), (uint8_t *)text, strlen(text),
                                          strncmp(text, "#!", strlen("#!")) == 0});
 }
 
@@ -172,7 +172,7 @@ static bool add_tree(struct cmd_example_files *files, const char *path, size_t r
         size_t size = 0;
         uint8_t *data = strlen(path) > root_size ? cmd_file_read(path, "", &size) : NULL;
         if (data) {
-            add(files, (struct cmd_example_file){campaign_text_copy(path + root_size + 1), data, size,
+            add(files, (struct cmd_example_file){sim_copy_text(path + root_size + 1), data, size,
                                                  (facts.st_mode & S_IXUSR) != 0});
         }
         return data != NULL;

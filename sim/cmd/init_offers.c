@@ -2,7 +2,7 @@
 #include "sim/cmd/init_offers.h"
 
 #include "sim/base/affixes.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/text_stream.h"
 
 #include <assert.h>
@@ -43,7 +43,7 @@ static bool unwrap_statement(char *line)
 
 void cmd_example_remove_offers(struct cmd_example_file *file)
 {
-    char *text = memcpy(campaign_alloc(file->size + 1), file->data, file->size);
+    char *text = memcpy(sim_allocate(file->size + 1), file->data, file->size);
     struct campaign_text_stream stream;
     FILE *out = campaign_text_open(&stream);
     bool is_in_block = false;

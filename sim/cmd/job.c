@@ -14,8 +14,8 @@
 
 #include "reports/db/db_request.h"
 #include "sim/base/affixes.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/files.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/night/remembered.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/selection.h"
@@ -477,7 +477,7 @@ static void print_single_campaign(const struct job *job)
 /* A shard's file is NAME.I.db. Returns the name, for free(). */
 static char *campaign_name_of(const char *path)
 {
-    char *name = campaign_text_copy(path + strlen(PARTS_FOLDER "/"));
+    char *name = sim_copy_text(path + strlen(PARTS_FOLDER "/"));
     name[strcspn(name, ".")] = '\0';
     return name;
 }

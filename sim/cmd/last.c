@@ -11,7 +11,7 @@
 #include "sim/cmd/last.h"
 
 #include "core/base/hash.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/next_steps.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/verdicts/reasons.h"
@@ -74,7 +74,7 @@ static void maybe_add_file(struct server_arguments *pairs, const char *path)
 /* A path may be part of a value, as in NAME=PATH, FILE:FILE and exec:COMMAND. */
 static void add_named_files(struct server_arguments *pairs, const char *value)
 {
-    char *copy = campaign_text_copy(value);
+    char *copy = sim_copy_text(value);
     char *rest = NULL;
     maybe_add_file(pairs, value);
     for (char *part = strtok_r(copy, "=: ", &rest); part; part = strtok_r(NULL, "=: ", &rest)) {
@@ -108,7 +108,7 @@ static void add_files(struct server_arguments *pairs, const struct script_file *
 static bool store(const char *folder, const struct server_arguments *pairs)
 {
     char path[SERVER_PATH_MAX];
-    struct base_buffer bytes = {.allocator = &campaign_memory};
+    struct base_buffer bytes = {.allocator = &sim_memory};
     const char *const head[] = {format, folder};
     for (uint32_t i = 0; i < 2 + pairs->count; i++) {
         const char *text = i < 2 ? head[i] : pairs->items[i - 2];

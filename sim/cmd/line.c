@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/line.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/arguments.h"
-#include "sim/campaign/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -60,7 +60,7 @@ bool cmd_line_parse(struct cmd_line *line, const char *command, int count, char 
 
 void cmd_line_list_words(struct cmd_line *line)
 {
-    line->words = campaign_resize(line->words, (line->command.count + 1) * sizeof line->words[0]);
+    line->words = sim_resize(line->words, (line->command.count + 1) * sizeof line->words[0]);
     line->word_count = 0;
     for (size_t slot = 0; slot < line->command.count; slot++) {
         if (!line->command.words[slot].option) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/campaign/claims.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/check/plan.h"
@@ -189,7 +189,7 @@ static int list_scenarios(struct list *list)
 
 int cmd_list(struct cmd_line *line)
 {
-    struct list *list = campaign_alloc(sizeof *list);
+    struct list *list = sim_allocate(sizeof *list);
     int status = CMD_WRONG;
     list->wants_table = cmd_has(line, OPTION_LIST_BUG_TABLE);
     if (!cmd_plan_read(&list->plan, &line->command, NULL)) {

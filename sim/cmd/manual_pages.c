@@ -3,7 +3,7 @@
 #include "sim/cmd/manual_pages.h"
 
 #include "sim/base/affixes.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 
@@ -50,8 +50,8 @@ bool cmd_page_read(const char *path, struct cmd_page *page)
     if (!data) {
         return false;
     }
-    *page = (struct cmd_page){.text = campaign_resize(data, size + 1),
-                              .lines = campaign_alloc((size + 1) * sizeof *page->lines)};
+    *page = (struct cmd_page){.text = sim_resize(data, size + 1),
+                              .lines = sim_allocate((size + 1) * sizeof *page->lines)};
     page->text[size] = '\0';
 
     bool is_in_code = false;

@@ -5,7 +5,7 @@
 #include "reports/db/db_load.h"
 #include "reports/stored_gates.h"
 #include "reports/write_error.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/night/renewal.h"
 #include "sim/cmd/cmd.h"
 
@@ -76,7 +76,7 @@ static bool read_results(struct campaign_remembered_list *list, const char *path
 /* An empty folder of the job's would replace the memory in its cache, so the folder comes only with the file. */
 static void make_folder_of(const char *path)
 {
-    char *folder = campaign_text_copy(path);
+    char *folder = sim_copy_text(path);
     char *slash = strrchr(folder, '/');
     if (slash) {
         *slash = '\0';

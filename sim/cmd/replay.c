@@ -8,13 +8,13 @@
 #include "reports/write_error.h"
 #include "sim/base/budget.h"
 #include "sim/base/file_guard.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/checked.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/heading.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/look.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/service_names.h"
@@ -218,7 +218,7 @@ static char *parameters(const struct campaign_plan_options *plan)
     for (uint32_t i = 0; i < plan->param_count; i++) {
         size += strlen(plan->params[i].name) + strlen(plan->params[i].value) + 2;
     }
-    char *text = campaign_alloc(size);
+    char *text = sim_allocate(size);
     size_t used = 0;
     for (uint32_t i = 0; i < plan->param_count; i++) {
         int more = snprintf(text + used, size - used, "%s=%s\n", plan->params[i].name, plan->params[i].value);
@@ -838,7 +838,7 @@ static int replay_any(struct replay *replay)
 
 int cmd_replay(struct cmd_line *line)
 {
-    struct replay *replay = campaign_alloc(sizeof *replay);
+    struct replay *replay = sim_allocate(sizeof *replay);
     int status = CMD_WRONG;
     if (!read_options(replay, line) || (replay->is_interactive && !allows_prompt(line))) {
         status = CMD_WRONG;

@@ -12,11 +12,11 @@
 #include "reports/write_error.h"
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/finding_list.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/limits.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/patterns.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/reached.h"
@@ -181,7 +181,7 @@ static void check_outdated(const char *command, const char *path, struct target 
 static char **add_outdated_gap(struct campaign *campaign)
 {
     static char sentence[] = "these are the results of an earlier campaign; a later one did not finish";
-    char **gaps = campaign_alloc((campaign->gap_count + 1) * sizeof *gaps);
+    char **gaps = sim_allocate((campaign->gap_count + 1) * sizeof *gaps);
     for (size_t i = 0; i < campaign->gap_count; i++) {
         gaps[i] = campaign->gaps[i];
     }
@@ -413,7 +413,7 @@ static int compare_systems(const char **paths, uint32_t count, struct target *ta
     }
     struct report_systems systems = {0};
     struct report_sweeps sweeps = {0};
-    struct report_loaded **all = campaign_alloc(count * sizeof(struct report_loaded *));
+    struct report_loaded **all = sim_allocate(count * sizeof(struct report_loaded *));
     int status = CMD_HELD;
     bool is_loaded = load_systems(&systems, &sweeps, paths, count, target, all);
     for (uint32_t slot = 0; is_loaded && slot < count; slot++) {

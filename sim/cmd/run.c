@@ -6,9 +6,9 @@
 #include "reports/stored_gates.h"
 #include "reports/write_error.h"
 #include "sim/base/file_guard.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/brief.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/modes/changes.h"
 #include "sim/campaign/run_options.h"
 #include "sim/campaign/selection.h"
@@ -611,7 +611,7 @@ static bool take_asked(struct run *run, struct cmd_line *arguments)
     if (!cmd_request_resume(&run->words, &arguments->command, &run->resumed)) {
         return false;
     }
-    arguments->words = campaign_resize(arguments->words, (run->resumed.count + 1) * sizeof arguments->words[0]);
+    arguments->words = sim_resize(arguments->words, (run->resumed.count + 1) * sizeof arguments->words[0]);
     arguments->word_count = 0;
     for (size_t i = 0; i < run->resumed.count; i++) {
         if (!run->resumed.words[i].option) {
@@ -688,7 +688,7 @@ int cmd_run_finish(struct run *run, struct cmd_line *arguments, bool is_read)
 
 static int start(struct cmd_line *line, const struct command *command)
 {
-    struct run *run = campaign_alloc(sizeof *run);
+    struct run *run = sim_allocate(sizeof *run);
     cmd_run_init(run, command);
     bool is_read = cmd_run_read(run, line, NULL);
     cmd_find_words(line);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "sim/base/memory.h"
 #include "sim/campaign/next_steps.h"
 #include "sim/shrink/shrink.h"
 #include "reports/write_error.h"
@@ -8,7 +9,6 @@
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/failure_text.h"
 #include "sim/campaign/look.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/text_stream.h"
@@ -421,7 +421,7 @@ void cmd_shrink_notes(FILE *out)
 
 int cmd_shrink(struct cmd_line *line)
 {
-    struct shrinking *shrinking = campaign_alloc(sizeof *shrinking);
+    struct shrinking *shrinking = sim_allocate(sizeof *shrinking);
     int status = CMD_WRONG;
     shrinking->output = cmd_text(line, OPTION_REDUCED);
     shrinking->has_limit = cmd_has(line, OPTION_TIME);

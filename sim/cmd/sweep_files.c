@@ -35,7 +35,7 @@ struct cmd_sweep_files {
 
 struct cmd_sweep_files *cmd_sweep_files_new(void)
 {
-    struct cmd_sweep_files *files = campaign_alloc(sizeof *files);
+    struct cmd_sweep_files *files = sim_allocate(sizeof *files);
     if (!getcwd(files->folder, sizeof files->folder)) {
         (void)snprintf(files->folder, sizeof files->folder, "/");
     }
@@ -123,7 +123,7 @@ static struct file *find_or_add(struct cmd_sweep_files *files, const char *path)
         }
     }
     files->items = campaign_grow(files->items, files->count, sizeof *files->items);
-    files->items[files->count] = (struct file){.path = campaign_text_copy(path)};
+    files->items[files->count] = (struct file){.path = sim_copy_text(path)};
     return &files->items[files->count++];
 }
 
@@ -195,7 +195,7 @@ static void store(struct cmd_sweep_files *files, const struct file *file, struct
     uint8_t *content = NULL;
     FILE *in = may_publish(files, file->path, &size) ? fopen(file->path, "rb") : NULL;
     if (in) {
-        content = campaign_alloc(size + 1);
+        content = sim_allocate(size + 1);
         size = fread(content, 1, size, in);
         files->stored_bytes += size;
         (void)fclose(in);
@@ -261,7 +261,7 @@ char *cmd_sweep_files_find_stale(const char *db_path, bool with_installed)
 /* commit.cmake describes the text. */
 void cmd_sweep_files_put_build(struct report_db *db)
 {
-    char *text = memcpy(campaign_alloc(REPORT_CHANGES_SIZE + 1), cmd_changes, REPORT_CHANGES_SIZE);
+    char *text = memcpy(sim_allocate(REPORT_CHANGES_SIZE + 1), cmd_changes, REPORT_CHANGES_SIZE);
     size_t size = strlen(text);
     while (size > 1 && text[size - 2] == '\n') {
         text[--size] = '\0';

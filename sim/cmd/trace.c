@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "sim/base/memory.h"
 #include "sim/trace/trace.h"
 #include "sim/base/nearest.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
@@ -120,7 +120,7 @@ static void print_parameters(const char *lines)
 {
     while (*lines != '\0') {
         size_t size = strcspn(lines, "\n");
-        char *line = campaign_alloc(size + 1);
+        char *line = sim_allocate(size + 1);
         memcpy(line, lines, size);
         printf(", ");
         print_text(line);
@@ -146,7 +146,7 @@ static void print_event(struct file *file, const struct sim_event *event, const 
     size_t size = sim_trace_print(file->trace, event, file->line, file->line_size);
     if (size >= file->line_size) {
         file->line_size = size + 1;
-        file->line = campaign_resize(file->line, file->line_size);
+        file->line = sim_resize(file->line, file->line_size);
         (void)sim_trace_print(file->trace, event, file->line, file->line_size);
     }
     printf("%-2s%5" PRIu64 ".%09" PRIu64 "s  %-7s  %-14s  %s\n", mark, event->time_ns / 1000000000,

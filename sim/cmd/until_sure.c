@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/cmd/until_sure.h"
 
-#include "sim/campaign/memory.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -29,7 +29,7 @@ static void mark(const struct campaign *campaign, size_t slot, bool *is_open)
 
 static bool *find_open(const struct campaign *campaign)
 {
-    bool *is_open = campaign_alloc(campaign->tally_count * sizeof *is_open);
+    bool *is_open = sim_allocate(campaign->tally_count * sizeof *is_open);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         mark(campaign, i, is_open);
     }
@@ -39,7 +39,7 @@ static bool *find_open(const struct campaign *campaign)
 bool cmd_sure_grow(struct cmd_sure *sure, const struct campaign *campaign)
 {
     bool *is_open = find_open(campaign);
-    uint64_t *trials = campaign_alloc(campaign->tally_count * sizeof *trials);
+    uint64_t *trials = sim_allocate(campaign->tally_count * sizeof *trials);
     bool has_grown = false;
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_unit *unit = &campaign->plan.units[i];

@@ -4,7 +4,7 @@
 #include "reports/bundle.h"
 #include "reports/bundle_files.h"
 #include "reports/origin_changes.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/folder.h"
@@ -147,7 +147,7 @@ static int run_all(const struct verify *verify, const char *path)
         fprintf(stderr, "faultline verify: %s: %s\n", path, error);
         return CMD_WRONG;
     }
-    struct report_command *checked = campaign_alloc(count * sizeof *checked);
+    struct report_command *checked = sim_allocate(count * sizeof *checked);
     bool is_safe = true;
     for (size_t i = 0; i < count && is_safe; i++) {
         is_safe = cmd_verify_command(&commands[i], &verify->plan.options, &checked[i]);
@@ -197,7 +197,7 @@ int cmd_verify(struct cmd_line *line)
         return CMD_WRONG;
     }
 
-    struct verify *verify = campaign_alloc(sizeof *verify);
+    struct verify *verify = sim_allocate(sizeof *verify);
     verify->sample = cmd_text(line, OPTION_SAMPLE);
     verify->jobs = cmd_text(line, OPTION_JOBS);
     int status = cmd_plan_read(&verify->plan, &line->command, NULL) ? verify_bundle(verify, line->words[0])

@@ -16,7 +16,7 @@
 void cmd_verify_add_word(struct report_command *command, const char *word)
 {
     command->words = campaign_grow(command->words, command->count, sizeof command->words[0]);
-    command->words[command->count++] = campaign_text_copy(word);
+    command->words[command->count++] = sim_copy_text(word);
 }
 
 /* May a bundle's own command line give this option? */

@@ -270,7 +270,7 @@ void debug_link_skip_acks(void)
 
 void debug_link_send(const char *text, struct base_bytes bytes, bool as_hex)
 {
-    struct base_buffer packet = {.allocator = &server_memory};
+    struct base_buffer packet = {.allocator = &sim_memory};
     assert(link_state.input->is_started);
     gdb_encode(&packet, text, bytes, as_hex);
     write_all(packet.data, packet.size);

@@ -40,7 +40,7 @@ void sim_disk_bytes_hold(struct sim_disk *disk, struct disk_inode *inode, uint64
         return;
     }
     inode->pieces =
-        sim_disk_grow(inode->pieces, &inode->piece_capacity, (uint32_t)count, sizeof inode->pieces[0]);
+        sim_grow(inode->pieces, &inode->piece_capacity, (uint32_t)count, sizeof inode->pieces[0]);
     while (inode->piece_count < count) {
         inode->pieces[inode->piece_count++] = inode->is_sparse ? NULL : take(disk);
     }

@@ -15,11 +15,6 @@ static void check(const struct disk_inode *inode)
     assert(inode->change_count > 0 || inode->tag_count == 0);
 }
 
-void *sim_disk_grow(void *array, uint32_t *capacity, uint32_t count, size_t size)
-{
-    return sim_grow(array, capacity, count, size);
-}
-
 static uint8_t *grow_bytes(uint8_t *bytes, uint64_t *capacity, uint64_t size)
 {
     if (size <= *capacity) {
@@ -52,7 +47,7 @@ uint32_t sim_disk_inode_new(struct sim_disk *disk)
     }
     if (slot == disk->inode_count) {
         uint32_t capacity = disk->inode_capacity;
-        disk->inodes = sim_disk_grow(disk->inodes, &disk->inode_capacity, slot + 1, sizeof disk->inodes[0]);
+        disk->inodes = sim_grow(disk->inodes, &disk->inode_capacity, slot + 1, sizeof disk->inodes[0]);
         memset(disk->inodes + capacity, 0, (disk->inode_capacity - capacity) * sizeof disk->inodes[0]);
         disk->inode_count++;
     }
@@ -146,7 +141,7 @@ void sim_disk_file_allocate(struct sim_disk *disk, struct disk_inode *inode, uin
 
 static struct disk_change *add_change(struct disk_inode *inode, uint64_t saved_from)
 {
-    inode->changes = sim_disk_grow(inode->changes, &inode->change_capacity, inode->change_count + 1,
+    inode->changes = sim_grow(inode->changes, &inode->change_capacity, inode->change_count + 1,
                                    sizeof inode->changes[0]);
     struct disk_change *change = &inode->changes[inode->change_count++];
     *change = (struct disk_change){
@@ -245,7 +240,7 @@ void sim_disk_file_tag(struct disk_inode *inode, const struct disk_tag *tags, ui
         return;
     }
     inode->tags =
-        sim_disk_grow(inode->tags, &inode->tag_capacity, inode->tag_count + tag_count, sizeof inode->tags[0]);
+        sim_grow(inode->tags, &inode->tag_capacity, inode->tag_count + tag_count, sizeof inode->tags[0]);
     memcpy(inode->tags + inode->tag_count, tags, tag_count * sizeof tags[0]);
     inode->tag_count += tag_count;
     inode->changes[inode->change_count - 1].tag_end = inode->tag_count;

@@ -64,7 +64,7 @@ static uint32_t exchange(struct sim_disk *disk, const char *name, uint32_t inode
     }
     if (inode != DISK_NO_SLOT) {
         disk->names =
-            sim_disk_grow(disk->names, &disk->name_capacity, disk->name_count + 1, sizeof disk->names[0]);
+            sim_grow(disk->names, &disk->name_capacity, disk->name_count + 1, sizeof disk->names[0]);
         memmove(disk->names + slot + 1, disk->names + slot,
                 (disk->name_count - slot) * sizeof disk->names[0]);
         disk->name_count++;
@@ -112,7 +112,7 @@ static void add_directory(struct sim_disk *disk, const char *text, bool is_durab
     uint32_t slot = sim_disk_directory_find(disk, text);
     if (slot == DISK_NO_SLOT) {
         slot = disk->directory_count;
-        disk->directories = sim_disk_grow(disk->directories, &disk->directory_capacity, slot + 1,
+        disk->directories = sim_grow(disk->directories, &disk->directory_capacity, slot + 1,
                                           sizeof disk->directories[0]);
         disk->directory_count++;
         disk->directories[slot] = (struct disk_directory){.text = sim_disk_path_intern(disk, text)};
@@ -147,7 +147,7 @@ static bool is_in(const char *name, const char *directory)
 static struct disk_name_change *add_change(struct sim_disk *disk, enum disk_name_change_kind kind,
                                            const char *name, uint32_t inode)
 {
-    disk->name_changes = sim_disk_grow(disk->name_changes, &disk->name_change_capacity,
+    disk->name_changes = sim_grow(disk->name_changes, &disk->name_change_capacity,
                                        disk->name_change_count + 1, sizeof disk->name_changes[0]);
     struct disk_name_change *change = &disk->name_changes[disk->name_change_count++];
     *change = (struct disk_name_change){.kind = kind,

@@ -1,6 +1,7 @@
 /* The space that files of a journalling file system take: what was written or reserved, by the byte.
  * Holes take none. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/disk/state.h"
 #include "sim/disk/volumes.h"
 
@@ -60,7 +61,7 @@ void sim_disk_space_set(struct sim_disk *disk, struct disk_inode *inode, uint64_
         parts[count++] = (struct disk_extent){end, whole.end};
     }
     inode->extents =
-        sim_disk_grow(inode->extents, &inode->extent_capacity, inode->extent_count + 1, sizeof whole);
+        sim_grow(inode->extents, &inode->extent_capacity, inode->extent_count + 1, sizeof whole);
     memmove(inode->extents + first + count, inode->extents + last,
             (inode->extent_count - last) * sizeof whole);
     memcpy(inode->extents + first, parts, count * sizeof whole);

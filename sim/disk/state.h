@@ -208,9 +208,6 @@ static inline uint64_t disk_least(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-/* `array` of `capacity` items of `size` bytes, made to hold `count`. */
-void *sim_disk_grow(void *array, uint32_t *capacity, uint32_t count, size_t size);
-
 /* --- bytes.c --- */
 
 /* Hold at least `size` bytes; new ones have any content. */

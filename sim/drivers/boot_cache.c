@@ -90,7 +90,7 @@ static void make_key(struct driver_cached_boot *boot)
     const struct server *server = boot->server;
     const struct server_options *options = &server->options;
     const struct driver_file *file = server->driver_state;
-    struct base_buffer key = {.allocator = &server_memory};
+    struct base_buffer key = {.allocator = &sim_memory};
 
     base_put_u64(&key, server_host_fingerprint());
     key_text(&key, getenv("FAULTLINE_COMPUTE_MS"));
@@ -177,7 +177,7 @@ static bool apply_entry(const struct driver_cached_boot *boot, struct base_bytes
 
 static void write_entry(const struct driver_cached_boot *boot, struct base_bytes dependencies)
 {
-    struct base_buffer entry = {.allocator = &server_memory};
+    struct base_buffer entry = {.allocator = &sim_memory};
     base_put_u64(&entry, 0);
     base_put_bytes(&entry, base_bytes_of(boot->key));
     base_put_bytes(&entry, dependencies);
@@ -209,7 +209,7 @@ bool driver_cache_restore_boot(struct driver_cached_boot *boot)
 
     make_key(boot);
     char path[SERVER_PATH_MAX];
-    struct base_buffer entry = {.allocator = &server_memory};
+    struct base_buffer entry = {.allocator = &sim_memory};
     bool is_restored = server_cache_path(BOOTS_PART, boot->key, path) && read_entry(path, &entry) &&
                        apply_entry(boot, base_buffer_view(&entry));
     base_buffer_release(&entry);
@@ -226,7 +226,7 @@ bool driver_cache_restore_boot(struct driver_cached_boot *boot)
 void driver_cache_finish_boot(struct driver_cached_boot *boot, bool is_complete)
 {
     struct driver_file *file = boot->server->driver_state;
-    struct base_buffer dependencies = {.allocator = &server_memory};
+    struct base_buffer dependencies = {.allocator = &sim_memory};
     bool is_kept = false;
     if (boot->dependencies) {
         server_dependencies_end(boot->dependencies, &dependencies);

@@ -42,7 +42,7 @@ void driver_clusters_init(struct driver_run *run)
     add_cluster(run, first_members(run->world->member_count));
     for (uint32_t number = 1; number <= SIM_MEMBERS_MAX; number++) {
         run->members[number] = (struct driver_membership){.cluster = 1, .mode = DRIVER_BOOTSTRAP};
-        base_buffer_init(&run->members[number].backup, &server_memory);
+        base_buffer_init(&run->members[number].backup, &sim_memory);
     }
 }
 

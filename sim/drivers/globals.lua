@@ -50,28 +50,16 @@ function api.secret(name)
   return shared.secrets[name]
 end
 
-local DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
-
 ---@param bytes string
 ---@return string
-function api.base64.encode(bytes)
-  return (check.text("base64.encode", bytes):gsub("..?.?", function(group)
-    local bits, out = (">I3"):unpack(group .. "\0\0"), ""
-    for i = 0, #group do out = out .. string.char(DIGITS:byte((bits >> (18 - 6 * i) & 63) + 1)) end
-    return out .. ("="):rep(3 - #group)
-  end))
-end
+function api.base64.encode(bytes) return native.base64_encode(check.text("base64.encode", bytes)) end
 
 ---@param text string
 ---@return string
 function api.base64.decode(text)
   local digits = check.text("base64.decode", text):gsub("%s", ""):match("^([%w+/]*)=?=?$")
   check.that(digits and #digits % 4 ~= 1, "base64.decode", text, "base64")
-  return (digits:gsub("...?.?", function(group)
-    local bits = 0
-    for i = 1, #group do bits = bits | (DIGITS:find(group:sub(i, i), 1, true) - 1) << (24 - 6 * i) end
-    return (">I3"):pack(bits):sub(1, #group - 1)
-  end))
+  return native.base64_decode(digits .. ("="):rep(-#digits % 4))
 end
 
 ---@param text string

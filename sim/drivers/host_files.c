@@ -284,7 +284,7 @@ static void add_default(struct server_arguments *environment, const char *settin
 
 void driver_add_environment(const struct driver_file *file, struct server_command *command)
 {
-    struct base_buffer path = {.allocator = &server_memory};
+    struct base_buffer path = {.allocator = &sim_memory};
     server_buffer_add(&path, base_bytes_of("PATH=/opt/bin:"));
     for (uint32_t i = 0; i < file->search_path.count; i++) {
         server_buffer_add(&path, base_bytes_of(file->search_path.items[i]));

@@ -88,7 +88,7 @@ int driver_send_line(lua_State *lua)
                                &(struct server_line){envelope.sender, to, envelope.serial, envelope.type,
                                                      line});
 
-    struct base_buffer packet = {.allocator = &server_memory};
+    struct base_buffer packet = {.allocator = &sim_memory};
     server_buffer_add(&packet, (struct base_bytes){(const uint8_t *)&envelope, sizeof envelope});
     server_buffer_add(&packet, line);
     sim_packet_send(run->world, envelope.sender, to, 0, base_buffer_view(&packet));

@@ -396,7 +396,7 @@ static int list_files(lua_State *lua)
     const struct server_node *node = scope_of(lua)->node;
     const char *path = luaL_checkstring(lua, 1);
     struct base_buffer names;
-    base_buffer_init(&names, &server_memory);
+    base_buffer_init(&names, &sim_memory);
     if (node->world->target->list_files(node->world, node->machine->number, path, &names) == 0) {
         driver_push_bytes(lua, base_buffer_view(&names));
     } else {

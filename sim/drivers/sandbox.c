@@ -3,6 +3,7 @@
 #include "sim/drivers/lua_driver.h"
 
 #include "sim/base/nearest.h"
+#include "sim/script/bindings/base64.h"
 #include "sim/script/internal_error.h"
 #include "sim/script/json.h"
 #include "sim/script/modules.h"
@@ -172,6 +173,8 @@ static int load(lua_State *lua)
                                       {"nearest", nearest},
                                       {"json_encode", script_json_encode},
                                       {"sha256", sha256},
+{"base64_encode", script_base64_encode},
+{"base64_decode", script_base64_decode},
                                       {"http_parser", driver_http_parser},
                                       {"http_feed", driver_http_feed},
                                       {"json_decode", script_json_decode},

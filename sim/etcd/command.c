@@ -20,7 +20,7 @@ static void add_identity(const struct sim_world *world, struct server_arguments 
                          const struct member_config *config)
 {
     struct base_arena arena;
-    struct base_buffer peers = {.allocator = &server_memory};
+    struct base_buffer peers = {.allocator = &sim_memory};
     for (uint32_t i = 0; i < config->peer_count; i++) {
         for (const char *url = config->peers[i].url; *url != '\0'; url += strspn(url, ",")) {
             size_t length = strcspn(url, ",");
@@ -31,7 +31,7 @@ static void add_identity(const struct sim_world *world, struct server_arguments 
             url += length;
         }
     }
-    base_arena_init(&arena, &server_memory);
+    base_arena_init(&arena, &sim_memory);
     struct base_bytes own = etcd_peer_urls(world, base_bytes_of(config->url), true, &arena);
     base_put_u8(&peers, '\0');
     struct base_bytes all = etcd_peer_urls(world, base_buffer_view(&peers), true, &arena);

@@ -177,7 +177,7 @@ static struct base_buffer encode_database(const struct sim_data_options *data,
                                   {base_bytes_of("members"), {members, BOLT_BUCKET_BYTES}},
                                   {base_bytes_of("meta"), {meta, BOLT_BUCKET_BYTES}}};
 
-    struct bolt_writer writer = {.bytes.allocator = &server_memory, .page_bytes = PAGE_BYTES};
+    struct bolt_writer writer = {.bytes.allocator = &sim_memory, .page_bytes = PAGE_BYTES};
     /* Room for the branches and the small buckets too, because growing would copy the whole database. */
     base_buffer_grow(&writer.bytes, data->size_bytes + data->size_bytes / BRANCH_KEYS + SMALL_BUCKETS_BYTES);
 

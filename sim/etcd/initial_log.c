@@ -211,13 +211,13 @@ void etcd_install_log(struct server_node *node, const struct server_command *com
 
     char path[SERVER_PATH_MAX];
     struct base_arena arena;
-    base_arena_init(&arena, &server_memory);
+    base_arena_init(&arena, &sim_memory);
     const char *folder = etcd_flag_value(command, "data-dir", ETCD_DATA_DIRECTORY);
     (void)snprintf(path, sizeof path, "%s/member/snap/%016x-%016" PRIx32 ".snap", folder, TERM,
                    founders->count);
     (void)linux_kernel_write_file(node->kernel, path, encode_snapshot(&arena, founders, &configuration));
 
-    struct segment segment = {.arena = &arena, .bytes.allocator = &server_memory};
+    struct segment segment = {.arena = &arena, .bytes.allocator = &sim_memory};
     encode_segment(&segment, founders, &configuration);
     const char *own_folder = etcd_flag_value(command, "wal-dir", "");
     bool is_apart = own_folder[0] != '\0';

@@ -137,7 +137,7 @@ static void borrow_members(struct server_node *node)
 static void see_store(struct server_node *node, const struct wire_response *response)
 {
     const struct wire_message records = {.kind = WIRE_RESPONSE, .response.result = response->result};
-    struct base_buffer bytes = {.allocator = &server_memory};
+    struct base_buffer bytes = {.allocator = &sim_memory};
     struct base_sha256 sha;
     uint8_t digest[BASE_SHA256_SIZE];
     wire_encode(&records, &bytes);

@@ -313,7 +313,7 @@ static void *on_begun(void *context, const char *path)
     struct etcd_observed_call *call = sim_allocate(sizeof *call);
     *call = (struct etcd_observed_call){.observer = context,
                                         .method = method,
-                                        .fragments.allocator = &server_memory};
+                                        .fragments.allocator = &sim_memory};
     return call;
 }
 

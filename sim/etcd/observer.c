@@ -66,10 +66,10 @@ static struct etcd_observer *observer_new(struct server_node *node, struct serve
                                           uint8_t first_byte)
 {
     struct etcd_observer *observer = sim_allocate(sizeof *observer);
-    *observer = (struct etcd_observer){.member = node, .flow = flow, .recent.allocator = &server_memory};
+    *observer = (struct etcd_observer){.member = node, .flow = flow, .recent.allocator = &sim_memory};
     const struct grpc_tap_events events = etcd_observed_events(observer);
     observer->calls = grpc_tap_new(&events);
-    base_arena_init(&observer->arena, &server_memory);
+    base_arena_init(&observer->arena, &sim_memory);
     if (first_byte == TLS_HANDSHAKE) {
         observer->decrypter = tls_tap_new(&member_of(observer)->draws, false);
     }
@@ -97,7 +97,7 @@ void etcd_observe(struct server_node *node, struct server_flow *flow, const stru
         flow->driver_state = observer_new(node, flow, event->bytes.data[0]);
     }
     struct etcd_observer *observer = flow->driver_state;
-    struct base_buffer plain = {.allocator = &server_memory};
+    struct base_buffer plain = {.allocator = &sim_memory};
     bool is_readable = observer->protocol != ETCD_UNREADABLE;
     if (is_readable && observer->decrypter &&
         !tls_tap_feed(observer->decrypter, is_request, event->bytes, &plain)) {

@@ -34,11 +34,11 @@ struct rafthttp {
 struct rafthttp *rafthttp_new(void)
 {
     struct rafthttp *connection = sim_allocate(sizeof *connection);
-    base_arena_init(&connection->arena, &server_memory);
+    base_arena_init(&connection->arena, &sim_memory);
     for (int i = 0; i < 2; i++) {
         server_http_init(&connection->directions[i].parser,
                          i == 1 ? SERVER_HTTP_REQUESTS : SERVER_HTTP_RESPONSES);
-        base_buffer_init(&connection->directions[i].body, &server_memory);
+        base_buffer_init(&connection->directions[i].body, &sim_memory);
     }
     return connection;
 }

@@ -284,7 +284,7 @@ static bool decode_auth(enum wire_auth action, struct base_bytes bytes, struct b
     if (!decode_auth_change(bytes, arena, &change)) {
         return false;
     }
-    struct base_buffer arguments = {.allocator = &server_memory};
+    struct base_buffer arguments = {.allocator = &sim_memory};
     const struct wire_message message = {.kind = WIRE_REQUEST,
                                          .request = wire_auth_request(&change, &arguments)};
     *out = wire_flatten(&message, base_arena_alloc(arena, wire_flat_size(&message)))->request;

@@ -32,7 +32,7 @@ static bool decode_change(const struct raft_entry *entry, struct check_proposed_
                                                    [RAFT_UPDATE_NODE] = CHECK_CHANGE_UPDATE,
                                                    [RAFT_ADD_LEARNER_NODE] = CHECK_CHANGE_ADD_LEARNER};
     struct base_arena arena;
-    base_arena_init(&arena, &server_memory);
+    base_arena_init(&arena, &sim_memory);
     const Pb__ConfChange *change =
         etcd_unpack(&arena, &pb__conf_change__descriptor, (struct base_bytes){entry->data, entry->size});
     bool is_known = entry->type == RAFT_ENTRY_CONF_CHANGE && change && change->type <= RAFT_ADD_LEARNER_NODE;

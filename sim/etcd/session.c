@@ -289,7 +289,7 @@ struct server_session *etcd_session_open(const struct server_session *settings)
     struct etcd_session *session = sim_allocate(sizeof *session);
     const struct grpc_events events = {session, on_ready, on_pong, on_message, on_finished, on_lost};
     session->base = *settings;
-    base_arena_init(&session->arena, &server_memory);
+    base_arena_init(&session->arena, &sim_memory);
     struct sim_world *world = settings->node->world;
     session->member = etcd_is_monitor(session)
                           ? settings->node
@@ -313,8 +313,8 @@ static void begin_call(struct etcd_session *session, const struct wire_request *
                                .kind = request->kind,
                                .operation = request->op.kind,
                                .disarm = disarms ? DISARM_LISTING : DISARM_NONE,
-                               .message.allocator = &server_memory,
-                               .reply.allocator = &server_memory};
+                               .message.allocator = &sim_memory,
+                               .reply.allocator = &sim_memory};
     if (call->next) {
         call->next->previous = &call->next;
     }

@@ -166,7 +166,7 @@ static void see_segment(struct server_node *node, const struct linux_file_event 
 {
     struct etcd_wal *wal = &((struct etcd_member *)node->driver_state)->wal;
     struct reading reading = {.node = node, .wal = wal, .event = event};
-    base_arena_init(&reading.arena, &server_memory);
+    base_arena_init(&reading.arena, &sim_memory);
     if (event->pid != wal->pid || !wal->has_identity) {
         if (event->kind == LINUX_FILE_WRITTEN || event->kind == LINUX_FILE_RESIZED) {
             recover(&reading, name);

@@ -66,7 +66,7 @@ static void record_revocation(struct server_node *node, const struct raft_entry 
         return;
     }
     struct base_arena arena;
-    base_arena_init(&arena, &server_memory);
+    base_arena_init(&arena, &sim_memory);
     const Pb__Proposal *proposal =
         etcd_unpack(&arena, &pb__proposal__descriptor, (struct base_bytes){entry->data, entry->size});
     if (proposal && proposal->revoke && proposal->header &&
@@ -227,7 +227,7 @@ static void free_tap(struct etcd_tap **at)
 
 static void decode(struct etcd_tap *tap, const struct linux_tap *event)
 {
-    struct base_buffer plain = {.allocator = &server_memory};
+    struct base_buffer plain = {.allocator = &sim_memory};
     bool is_sent = event->kind == LINUX_TAP_SENT;
     bool is_request = is_sent == event->is_initiator;
     bool is_decrypted = tap->decrypter && tls_tap_feed(tap->decrypter, is_request, event->bytes, &plain);

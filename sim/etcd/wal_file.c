@@ -103,7 +103,7 @@ bool etcd_wal_print(FILE *out, const char *path, struct base_bytes file)
     const char *damage = NULL;
     bool is_tail = true;
     uint64_t count = 0;
-    base_arena_init(&reader.arena, &server_memory);
+    base_arena_init(&reader.arena, &sim_memory);
     while (!damage && file.size - reader.offset >= WORD_BYTES &&
            base_load_u64(file.data + reader.offset) != 0) {
         struct etcd_wal_frame frame = etcd_wal_frame_at(reader.offset, file.data + reader.offset);

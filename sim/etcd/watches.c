@@ -193,7 +193,7 @@ static void create(struct etcd_session *session, const struct wire_request *requ
     struct etcd_watches *watches = &session->watches[request->require_leader];
     struct etcd_watch watch = {.request = request->id,
                                .watch = request->watch,
-                               .creation.allocator = &server_memory};
+                               .creation.allocator = &sim_memory};
     struct base_bytes message;
     watch.path = etcd_encode(request, &session->arena, &message);
     server_buffer_add(&watch.creation, message);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/explain/explain.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/explain/experiments.h"
@@ -67,7 +67,7 @@ void explain_init(struct explanation *explanation, const struct explain_options 
                   const struct script_outcome *outcome, const struct script_faults *faults)
 {
     *explanation = (struct explanation){.options = *options, .outcome = outcome, .faults = *faults};
-    explanation->tests = campaign_alloc(((size_t)faults->count + 1) * sizeof *explanation->tests);
+    explanation->tests = sim_allocate(((size_t)faults->count + 1) * sizeof *explanation->tests);
     script_outcome_signature(outcome, explanation->signature);
     explain_test_faults(explanation);
     explanation->has_tested_faults = !explanation->is_stopped;

@@ -1,7 +1,7 @@
 /* Decides which faults a violation needs. Removing any fault shifts timing, so continuations without
  * it are compared with continuations that keep it and branch at the same moment. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/explain/experiments.h"
 
 #include <stdlib.h>
@@ -39,7 +39,7 @@ bool explain_is_masked(const struct explain_test *test)
 static void run_tests(struct explanation *explanation)
 {
     size_t count = explanation->faults.count;
-    struct explain_sample **samples = campaign_alloc(2 * count * sizeof(struct explain_sample *));
+    struct explain_sample **samples = sim_allocate(2 * count * sizeof(struct explain_sample *));
     for (size_t i = 0; i < count; i++) { /* The latest first, in case time runs out. */
         samples[2 * i] = &explanation->tests[count - 1 - i].without;
         samples[2 * i + 1] = &explanation->tests[count - 1 - i].with;

@@ -1,6 +1,6 @@
 /* Runs continuations in worker processes, and accounts for their cost. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/explain/branches.h"
@@ -188,7 +188,7 @@ static uint32_t group_size(const struct explanation *explanation, struct explain
 void explain_sample_all(struct explanation *explanation, struct explain_sample *const *samples, size_t count)
 {
     struct batch batch = {.explanation = explanation, .planned = explanation->runs};
-    struct campaign_condition *conditions = campaign_alloc((count + 1) * sizeof *conditions);
+    struct campaign_condition *conditions = sim_allocate((count + 1) * sizeof *conditions);
     size_t total = 0;
     bool may_share = is_server(explanation) && !explanation->options.avoids_checkpoints;
     uint32_t group = may_share ? group_size(explanation, samples, count) : 1;

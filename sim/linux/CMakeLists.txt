@@ -22,7 +22,6 @@ add_custom_target(faultline_stub DEPENDS ${stub}.c)
 add_dependencies(faultline_sim faultline_stub)
 
 set(sources
-    allocator.c
     backend.c
     contacts.c
     control.c

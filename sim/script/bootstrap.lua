@@ -12,21 +12,7 @@ local now, sleep, tonumber = now, sleep, tonumber
 
 local REGISTRY = "/_etcd/registry/"
 local PATIENCE, RETRY = 30, 0.1 -- In seconds.
-local DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
-
----@param text string
----@return string
-local function base64(text)
-  return (text:gsub("..?.?", function(group)
-    local first, second, third = group:byte(1, 3)
-    local bits, digits = first << 16 | (second or 0) << 8 | (third or 0), ""
-    for i = 0, #group do
-      local slot = (bits >> (18 - 6 * i) & 63) + 1
-      digits = digits .. DIGITS:sub(slot, slot)
-    end
-    return digits .. ("="):rep(3 - #group)
-  end))
-end
+local base64 = native.base64
 
 ---Asks from the service's own machine, so that partitions do not matter. It retries while the service starts.
 ---@param call string the scenario's, for errors

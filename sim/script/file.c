@@ -112,7 +112,7 @@ void script_snapshot_add(struct script_file *file, const char *path, struct base
     }
 
     size_t size = file->snapshot_count * sizeof *file->snapshots;
-    file->snapshots = base_resize(&script_memory, file->snapshots, size, size + sizeof *file->snapshots);
+    file->snapshots = base_resize(&sim_memory, file->snapshots, size, size + sizeof *file->snapshots);
     struct script_snapshot *snapshot = &file->snapshots[file->snapshot_count++];
     snapshot->path = memcpy(base_arena_alloc(&file->arena, strlen(path) + 1), path, strlen(path) + 1);
 
@@ -144,9 +144,9 @@ void script_locale_leave(void *before)
 
 static struct script_file *file_new(void)
 {
-    struct script_file *file = base_zalloc(&script_memory, sizeof *file);
-    file->sources = base_zalloc(&script_memory, sizeof *file->sources);
-    base_arena_init(&file->arena, &script_memory);
+    struct script_file *file = base_zalloc(&sim_memory, sizeof *file);
+    file->sources = base_zalloc(&sim_memory, sizeof *file->sources);
+    base_arena_init(&file->arena, &sim_memory);
     return file;
 }
 
@@ -280,7 +280,7 @@ static void add_scenario(lua_State *lua, struct script_file *file, struct script
     if (file->count == file->capacity) {
         uint32_t capacity = file->capacity == 0 ? 8 : file->capacity * 2;
         file->scenarios =
-            base_resize(&script_memory, file->scenarios, file->capacity * sizeof *file->scenarios,
+            base_resize(&sim_memory, file->scenarios, file->capacity * sizeof *file->scenarios,
                         capacity * sizeof *file->scenarios);
         file->capacity = capacity;
     }

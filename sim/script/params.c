@@ -3,6 +3,7 @@
 #include "sim/script/params.h"
 
 #include "sim/base/duration.h"
+#include "sim/base/memory.h"
 #include "sim/script/cluster/description.h"
 #include "sim/script/json.h"
 #include "sim/script/needs.h"
@@ -14,12 +15,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-
-static char *copy_text(const char *text)
-{
-    size_t size = strlen(text) + 1;
-    return memcpy(base_alloc(&script_memory, size), text, size);
-}
 
 /* The last --param of that name, or else a regression test's, or NULL. */
 static const struct script_param *find_given(lua_State *lua, const char *name)
@@ -103,9 +98,9 @@ static void record_use(lua_State *lua, const char *name)
         size_t old_size = state->drawn_capacity * sizeof *state->drawn;
         state->drawn_capacity = state->drawn_capacity == 0 ? 32 : state->drawn_capacity * 2;
         size_t size = state->drawn_capacity * sizeof *state->drawn;
-        state->drawn = base_resize(&script_memory, state->drawn, old_size, size);
+        state->drawn = base_resize(&sim_memory, state->drawn, old_size, size);
     }
-    state->drawn[state->drawn_count++] = (struct script_param){copy_text(name), copy_text(value)};
+    state->drawn[state->drawn_count++] = (struct script_param){sim_copy_text(name), sim_copy_text(value)};
     if (state->run) {
         char text[256];
         (void)snprintf(text, sizeof text, "param %.80s=%.160s", name, value);

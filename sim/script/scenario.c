@@ -60,7 +60,7 @@ static const struct script_key scenario_keys[] = {
     LATER("figure", SCRIPT_TABLE),
 };
 
-enum { SCENARIO_KEYS = COUNT(scenario_keys) - 4, EXPERIMENT_KEYS = COUNT(scenario_keys) };
+enum { SCENARIO_KEYS = COUNT(scenario_keys) - 3, EXPERIMENT_KEYS = COUNT(scenario_keys) };
 
 const char *script_keep(struct base_arena *arena, const char *text)
 {

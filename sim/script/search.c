@@ -9,7 +9,7 @@
 #include "sim/base/environment.h"
 #include "sim/check/evidence.h"
 #include "sim/check/states.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/condition.h"
 #include "sim/script/inventory/tried.h"

@@ -5,6 +5,7 @@
 #include "sim/base/encoding.h"
 #include "sim/base/environment.h"
 #include "sim/base/file_guard.h"
+#include "sim/base/memory.h"
 #include "sim/script/api.h"
 #include "sim/script/cluster/description.h"
 #include "sim/script/diagnostics/expect_values.h"
@@ -30,23 +31,6 @@
 static const char *volatile interruption;
 /* Whose step is under way, for that handler. */
 static lua_State *volatile running;
-
-static void *memory_resize(void *context, void *block, size_t size_old, size_t size_new)
-{
-    (void)context;
-    (void)size_old;
-    if (size_new == 0) {
-        free(block);
-        return NULL;
-    }
-    void *moved = realloc(block, size_new);
-    if (!moved) {
-        abort();
-    }
-    return moved;
-}
-
-const struct base_allocator script_memory = {.resize = memory_resize};
 
 /* What a library's function makes in one instruction is work, too: of large strings, a
  * loop makes seconds of it long before it has used up its instructions. */
@@ -211,7 +195,7 @@ static int open_all(lua_State *lua)
 struct script_state *script_state_new(struct script_sources *sources, const struct script_param *params,
                                       uint32_t param_count, uint64_t seed)
 {
-    struct script_state *state = base_zalloc(&script_memory, sizeof *state);
+    struct script_state *state = base_zalloc(&sim_memory, sizeof *state);
     state->sources = sources;
     state->params = params;
     state->param_count = param_count;
@@ -244,17 +228,11 @@ void script_state_free(struct script_state *state)
             free((void *)(uintptr_t)state->drawn[i].value);
         }
         free(state->drawn);
-        base_free(&script_memory, state, sizeof *state);
+        base_free(&sim_memory, state, sizeof *state);
     }
 }
 
 /* --- files --- */
-
-static char *copy_text(const char *text)
-{
-    size_t size = strlen(text) + 1;
-    return memcpy(base_alloc(&script_memory, size), text, size);
-}
 
 static bool read_file(const char *path, struct base_buffer *out, char error[SCRIPT_TEXT_MAX])
 {
@@ -309,10 +287,10 @@ static struct script_source *add_source(struct script_sources *sources, const ch
 {
     assert(sources->count < SCRIPT_SOURCES_MAX);
     struct script_source *source = &sources->items[sources->count++];
-    *source = (struct script_source){.path = copy_text(path), .text = take_text};
-    source->module = module ? copy_text(module) : NULL;
+    *source = (struct script_source){.path = sim_copy_text(path), .text = take_text};
+    source->module = module ? sim_copy_text(module) : NULL;
     shorten(path, source->short_path);
-    base_buffer_init(&source->code, &script_memory);
+    base_buffer_init(&source->code, &sim_memory);
     const struct base_bytes text = base_buffer_view(&source->text);
     source->tree = script_tree_new(text, head_size((const char *)text.data, text.size));
     return source;
@@ -327,7 +305,7 @@ struct script_source *script_source_add(struct script_sources *sources, const ch
         return NULL;
     }
     struct base_buffer text = {0};
-    base_buffer_init(&text, &script_memory);
+    base_buffer_init(&text, &sim_memory);
     if (!read_file(path, &text, error)) {
         base_buffer_release(&text);
         return NULL;
@@ -339,7 +317,7 @@ struct script_source *script_source_add_text(struct script_sources *sources, con
                                              struct base_bytes text)
 {
     struct base_buffer copy = {0};
-    base_buffer_init(&copy, &script_memory);
+    base_buffer_init(&copy, &sim_memory);
     if (text.size > 0) {
         memcpy(base_buffer_extend(&copy, text.size), text.data, text.size);
     }
@@ -359,9 +337,9 @@ struct script_source *script_source_add_table(struct script_sources *sources, co
         return NULL;
     }
     struct script_source *table = &sources->tables[sources->table_count];
-    *table = (struct script_source){.path = copy_text(path)};
-    base_buffer_init(&table->text, &script_memory);
-    base_buffer_init(&table->code, &script_memory);
+    *table = (struct script_source){.path = sim_copy_text(path)};
+    base_buffer_init(&table->text, &sim_memory);
+    base_buffer_init(&table->code, &sim_memory);
     sources->table_count++;
     return read_file(path, &table->text, error) ? table : NULL;
 }
@@ -409,7 +387,7 @@ static void watch_demands(lua_State *lua, const struct script_source *source, si
     static const char head[] = "local operand__, " SCRIPT_SPY " return function(...) ";
     static const char tail[] = "\nend";
     struct base_buffer watched = {0};
-    base_buffer_init(&watched, &script_memory);
+    base_buffer_init(&watched, &sim_memory);
     memcpy(base_buffer_extend(&watched, sizeof head - 1), head, sizeof head - 1);
     bool is_watched =
         source->tree && script_instrument_with(source->tree, from, more.place ? &more : NULL, &watched);

@@ -4,6 +4,7 @@
 #ifndef SIM_SCRIPT_STATE_H
 #define SIM_SCRIPT_STATE_H
 
+#include "sim/base/memory.h"
 #include "sim/base/random.h"
 #include "sim/script/script.h"
 
@@ -17,9 +18,6 @@ enum {
     SCRIPT_INSTRUCTION_BYTES = 16, /* Filling so much memory costs as much as one. */
     SCRIPT_SOURCES_MAX = 128
 };
-
-/* malloc behind the core's face; out of memory is an abort. */
-extern const struct base_allocator script_memory;
 
 /* A file of Lua: the scenario's, or one that it requires. Owns all. */
 struct script_source {

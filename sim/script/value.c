@@ -4,6 +4,7 @@
 #include "sim/base/nearest.h"
 #include "sim/base/private_values.h"
 #include "sim/base/text.h"
+#include "sim/base/text_file.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/dist.h"
 #include "sim/script/reference.h"
@@ -12,6 +13,7 @@
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 struct script_path script_path_in(const struct script_path *path, const char *key)
 {
@@ -513,4 +515,16 @@ void script_check_function(lua_State *lua, int index, const char *call)
 void script_push_ns(lua_State *lua, uint64_t time_ns)
 {
     lua_pushnumber(lua, (double)time_ns / 1e9);
+}
+
+const char *script_push_table_text(lua_State *lua, const struct script_path *path, const struct script_source *table)
+{
+    const char *why = NULL;
+    char *text = sim_decode_text(base_buffer_view(&table->text), &why);
+    if (!text) {
+        script_path_error(lua, path, "%.300s: %s", table->path, why);
+    }
+    const char *pushed = lua_pushstring(lua, text);
+    free(text);
+    return pushed;
 }

@@ -77,5 +77,7 @@ void script_check_function(lua_State *lua, int index, const char *call);
 _Noreturn void script_argument_error(lua_State *lua, int index, const char *call, const char *expected);
 
 void script_push_ns(lua_State *lua, uint64_t time_ns);
+/* Pushes and returns the text of a file from script_source_add_table, as sim/base/text_file.h decodes it. */
+const char *script_push_table_text(lua_State *lua, const struct script_path *path, const struct script_source *table);
 
 #endif

@@ -59,7 +59,7 @@ struct server_other *server_other_new(struct server_node *node, const char *name
     struct server_run *run = node->world->target_state;
     if (!run->others) {
         run->others = sim_allocate(sizeof *run->others);
-        base_map_init(&run->others->flows, &server_memory);
+        base_map_init(&run->others->flows, &sim_memory);
     }
     struct server_other *other = sim_allocate(sizeof *other);
     *other = (struct server_other){.next = run->others->all, .node = node, .is_running = true};

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/shrink/host.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/failure_rate.h"
 #include "sim/campaign/findings.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/tags.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/sharing.h"

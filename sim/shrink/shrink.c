@@ -2,8 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/shrink/shrink.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/failure_rate.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/check/signature.h"
 #include "sim/script/internal_error.h"
@@ -167,7 +167,7 @@ void campaign_shrink_init(struct campaign_shrink *shrink, const struct campaign_
     const struct campaign_shrink_host host = {.shrink = shrink, .options = options, .began_ns = campaign_real_ns()};
     struct script_tape tape;
     *shrink = (struct campaign_shrink){.run_count = 0};
-    base_arena_init(&shrink->texts, &campaign_memory);
+    base_arena_init(&shrink->texts, &sim_memory);
     script_tape_init(&tape);
 
     uint64_t cost_us = record(shrink, options, &tape);

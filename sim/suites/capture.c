@@ -3,7 +3,7 @@
 #define _GNU_SOURCE
 #include "sim/suites/test.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/server/apps/test_runners.h"
 #include "sim/symbols/lock_sites.h"
 

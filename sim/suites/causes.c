@@ -7,8 +7,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/suites/test.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/findings.h"
-#include "sim/campaign/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -76,7 +76,7 @@ static struct test_search search_for(const struct inquiry *inquiry, const struct
 {
     struct test_search search = {.test = inquiry->result->test,
                                  .signature = cause->finding->signature,
-                                 .best = campaign_alloc(sizeof *search.best),
+                                 .best = sim_allocate(sizeof *search.best),
                                  .stop_ns = inquiry->stop_ns};
     search.best->variant =
         (struct test_variant){.unit = inquiry->result->unit, .seed = cause->finding->first_seed};
@@ -194,7 +194,7 @@ static const struct campaign_failure *failure_of_seed(const struct campaign_tall
 
 static struct test_causes list_findings(const struct campaign_tally *tally)
 {
-    struct test_causes causes = {.items = campaign_alloc((tally->finding_count + 1) * sizeof *causes.items)};
+    struct test_causes causes = {.items = sim_allocate((tally->finding_count + 1) * sizeof *causes.items)};
     for (size_t slot = 0; slot < tally->finding_count; slot++) {
         const struct campaign_finding *finding = &tally->findings[slot];
         if (!finding->is_known && test_finding_is_remainder(finding)) {

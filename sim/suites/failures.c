@@ -4,10 +4,10 @@
 #define _GNU_SOURCE
 #include "sim/suites/test.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/findings.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/next_steps.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/check/finding/others.h"
@@ -143,7 +143,7 @@ static char *find_source(const struct test *test, const char *name)
         bool is_here = strlen(test->directory) == (size_t)(end - 1 - entry->fts_path) &&
                        strncmp(entry->fts_path, test->directory, strlen(test->directory)) == 0;
         free(found);
-        found = campaign_text_copy(entry->fts_path + strlen(test->top_folder) + 1);
+        found = sim_copy_text(entry->fts_path + strlen(test->top_folder) + 1);
         count = is_here ? 1 : count + 1;
         if (is_here) {
             break;
@@ -424,8 +424,8 @@ static char *describe_group(const struct test_result *result, const struct test_
 static void print_output(const struct test *test, const struct test_causes *causes, size_t group,
                          const char *lines)
 {
-    struct test_remark *remarks = campaign_alloc(causes->count * sizeof *remarks);
-    bool *is_shown = campaign_alloc(causes->count * sizeof *is_shown);
+    struct test_remark *remarks = sim_allocate(causes->count * sizeof *remarks);
+    bool *is_shown = sim_allocate(causes->count * sizeof *is_shown);
     for (size_t slot = group; slot < causes->count; slot++) {
         if (causes->items[slot].group != group || is_shown[slot]) {
             continue;

@@ -7,7 +7,7 @@
 #include "core/base/hash.h"
 #include "sim/base/affixes.h"
 #include "sim/base/duration.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/cmd/file.h"
 #include "sim/server/host/cache.h"
 
@@ -108,7 +108,7 @@ static char *name_for_package(const char *program, const char *report)
     char path[SERVER_PATH_MAX];
     (void)snprintf(path, sizeof path, "%.*s.%.*s-%.*s%s", (int)stem, report, (int)strcspn(name, "."), name,
                    (int)strcspn(action, "/"), action, report + stem);
-    return campaign_text_copy(path);
+    return sim_copy_text(path);
 }
 
 void test_go_rename_shared_reports(struct campaign_command *command, const char *program)
@@ -157,7 +157,7 @@ static bool merge_junit(int shared, const char *own, const char *path)
     }
 
     off_t size = lseek(shared, 0, SEEK_END);
-    char *all = size < 0 ? NULL : campaign_alloc((size_t)size + 1);
+    char *all = size < 0 ? NULL : sim_allocate((size_t)size + 1);
     FILE *out = all && pread(shared, all, (size_t)size, 0) == size ? fopen(path, "we") : NULL;
     bool is_written = out && fprintf(out, "%.*s%s%s", (int)(suites - own), own, all, end) > 0;
     is_written = out && fclose(out) == 0 && is_written;
@@ -173,7 +173,7 @@ bool test_go_merge_junit(const struct test *test)
 
     size_t size = 0;
     uint8_t *bytes = cmd_file_read(test->run.files.junit, "", &size);
-    char *own = bytes ? memcpy(campaign_alloc(size + 1), bytes, size) : NULL;
+    char *own = bytes ? memcpy(sim_allocate(size + 1), bytes, size) : NULL;
     int shared = open_shared(test->temporary_program, test->shared_junit, O_APPEND);
     bool is_merged = own && shared >= 0 && merge_junit(shared, own, test->shared_junit);
     if (!is_merged) {

@@ -5,8 +5,8 @@
 #include "sim/suites/test.h"
 
 #include "sim/base/environment.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/last.h"
 #include "sim/script/text.h"
@@ -104,8 +104,8 @@ static char *find_top_folder(const char *directory)
 {
     static const char *const projects[] = {"go.mod",         "go.work",        "Cargo.toml",
                                            "pyproject.toml", "CMakeLists.txt", "CMakeCache.txt"};
-    char *top = campaign_text_copy(directory);
-    char *folder = campaign_text_copy(directory);
+    char *top = sim_copy_text(directory);
+    char *folder = sim_copy_text(directory);
     for (bool is_repository = false; folder[0] != '\0' && !is_repository; cut_last_part(folder)) {
         is_repository = has_entry(folder, ".git") || has_entry(folder, ".hg");
         bool is_top = is_repository;
@@ -165,7 +165,7 @@ static void maybe_show(struct server_arguments *folders, const char *path)
 /* A program in PREFIX/bin needs PREFIX/lib. */
 static void show_installation(struct server_arguments *folders, const char *path)
 {
-    char *folder = campaign_text_copy(path);
+    char *folder = sim_copy_text(path);
     const char *name = strrchr(folder, '/');
     maybe_show(folders, folder);
     if (name && (strcmp(name, "/bin") == 0 || strcmp(name, "/sbin") == 0 || strcmp(name, "/shims") == 0)) {
@@ -177,7 +177,7 @@ static void show_installation(struct server_arguments *folders, const char *path
 
 static void show_program(struct server_arguments *folders, const char *path)
 {
-    char *names[] = {campaign_text_copy(path), realpath(path, NULL)};
+    char *names[] = {sim_copy_text(path), realpath(path, NULL)};
     for (size_t i = 0; i < 2; i++) {
         if (names[i]) {
             maybe_show(folders, names[i]);
@@ -190,7 +190,7 @@ static void show_program(struct server_arguments *folders, const char *path)
 
 static void show_listed(struct server_arguments *folders, const char *list)
 {
-    char *copy = campaign_text_copy(list);
+    char *copy = sim_copy_text(list);
     char *rest = NULL;
     for (char *item = strtok_r(copy, ":", &rest); item; item = strtok_r(NULL, ":", &rest)) {
         show_installation(folders, item);
@@ -296,7 +296,7 @@ static bool add_program_variables(struct test *test)
  * by that name. */
 static char *find_program(const char *word)
 {
-    char *found = strchr(word, '/') ? campaign_text_copy(word) : campaign_program_find(word);
+    char *found = strchr(word, '/') ? sim_copy_text(word) : campaign_program_find(word);
     struct stat facts;
     if (!found || stat(found, &facts) != 0 || !S_ISREG(facts.st_mode) || access(found, X_OK) != 0) {
         fprintf(stderr, "faultline test: found no program \"%s\"%s\n", word,
@@ -322,7 +322,7 @@ static char *find_program(const char *word)
 const char *test_join_words(struct test *test, const char *prefix, const char *first,
                             const struct server_arguments *words)
 {
-    struct base_buffer text = {.allocator = &campaign_memory};
+    struct base_buffer text = {.allocator = &sim_memory};
     for (uint32_t i = 0; i < words->count; i++) {
         const char *word = i == 0 && first ? first : test_go_simulated_argument(words->items[i]);
         if (i > 0) {
@@ -432,7 +432,7 @@ bool test_options_derive(struct test *test)
 
     test->directory = test_keep_text(test, directory, "");
     test->top_folder = find_top_folder(directory);
-    test->temporary_program = test_go_folder_size(program) > 0 ? campaign_text_copy(program) : NULL;
+    test->temporary_program = test_go_folder_size(program) > 0 ? sim_copy_text(program) : NULL;
     test->is_failed_build = test->hold && is_built_by_project(test, program) && cmd_last_has_file(program);
     add_program(test, program, directory);
     bool is_good = add_workspaces(test, program) && add_variables(test, plain_variables) &&

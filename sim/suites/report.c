@@ -4,11 +4,11 @@
 #include "sim/suites/test.h"
 
 #include "sim/base/affixes.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/counts.h"
 #include "sim/campaign/failure_text.h"
 #include "sim/campaign/findings.h"
 #include "sim/campaign/limits.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/remedies.h"
 #include "sim/script/run/inputs.h"
@@ -66,7 +66,7 @@ static void print_if_unchanged(const struct test *test)
 static void print_first_output(const struct test_result *report)
 {
     struct test *test = report->test;
-    struct base_buffer records = {.allocator = &campaign_memory};
+    struct base_buffer records = {.allocator = &sim_memory};
     if (test_capture_read(&test->capture, &records)) {
         test_capture_print(base_buffer_view(&records), NULL, 0);
     }

@@ -4,8 +4,8 @@
 #define _XOPEN_SOURCE 700
 #include "sim/suites/test.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/server/host/mounts.h"
 
@@ -17,12 +17,12 @@
 static char *path_text(const struct test *test, const struct test_rerun *rerun, const char *path)
 {
     if (!rerun->is_portable || path[0] != '/' || !server_path_below(path, test->top_folder)) {
-        return campaign_text_copy(path);
+        return sim_copy_text(path);
     }
 
     struct campaign_text_stream stream;
     FILE *out = campaign_text_open(&stream);
-    char *folder = campaign_text_copy(test->directory);
+    char *folder = sim_copy_text(test->directory);
     fputs(server_path_below(path, folder) ? "." : "", out);
     for (const char *joint = ""; !server_path_below(path, folder); joint = "/") {
         fprintf(out, "%s..", joint);

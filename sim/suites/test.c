@@ -3,8 +3,8 @@
 #include "sim/suites/test.h"
 
 #include "sim/base/duration.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
@@ -46,7 +46,7 @@ static bool set_hold(void *target, const char *value)
     struct test *test = target;
     do {
         size_t size = strcspn(value, ",");
-        char *delay = campaign_text_copy(value);
+        char *delay = sim_copy_text(value);
         delay[size] = '\0';
 
         const char *earlier = test->hold ? test_keep_text(test, test->hold, ",") : "";
@@ -65,7 +65,7 @@ static bool set_env(void *target, const char *value)
 /* `last` also works in other folders. */
 static bool set_workspace(void *target, const char *value)
 {
-    char *real = value[0] == '/' ? campaign_text_copy(value) : realpath(value, NULL);
+    char *real = value[0] == '/' ? sim_copy_text(value) : realpath(value, NULL);
     bool is_added = real && cmd_plan_set(target, OPTION_WORKSPACE, test_keep_text(target, real, ""));
     free(real);
     return is_added;

@@ -4,7 +4,6 @@
 #include "sim/suites/test.h"
 
 #include "sim/base/memory.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/workers/worker.h"
@@ -69,7 +68,7 @@ static void add_other_delays(const struct script_outcome *outcome, struct test_d
         if (strcmp(outcome->drawn[i].name, "hold") != 0) {
             continue;
         }
-        char *list = campaign_text_copy(outcome->drawn[i].value);
+        char *list = sim_copy_text(outcome->drawn[i].value);
         char *rest = NULL;
         for (char *item = strtok_r(list, ",", &rest); item; item = strtok_r(NULL, ",", &rest)) {
             struct test_delay delay = {0};
@@ -170,9 +169,9 @@ void test_run_init(struct test_run *run, struct test *test, const struct test_va
     uint64_t began_ns = test_used_cpu_ns();
     struct script_worlds *worlds = NULL;
     *run = (struct test_run){.seed = variant->seed,
-                             .capture.allocator = &campaign_memory,
-                             .file.allocator = &campaign_memory,
-                             .hold = hold ? campaign_text_copy(hold) : NULL};
+                             .capture.allocator = &sim_memory,
+                             .file.allocator = &sim_memory,
+                             .hold = hold ? sim_copy_text(hold) : NULL};
     test->capture.seed = variant->seed;
 
     campaign_watch_init(

@@ -6,7 +6,7 @@
 #include "sim/base/environment.h"
 #include "sim/base/private_values.h"
 #include "sim/base/text.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/trace/quoted_text.h"
 
 #include <inttypes.h>

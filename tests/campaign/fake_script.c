@@ -6,8 +6,8 @@
  * that 7 divides, and so on below. Stands in for sim/script, so that campaigns and
  * reports can be tested for what no cluster does on demand. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/script/catalogue/catalogue.h"
-#include "sim/campaign/memory.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/script.h"
 #include "sim/script/snapshots.h"
@@ -103,8 +103,8 @@ struct script_file *script_open_for(const struct sim_target *target, const char 
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: cannot be read", path);
         return NULL;
     }
-    struct script_file *file = campaign_alloc(sizeof *file);
-    file->path = campaign_text_copy(path);
+    struct script_file *file = sim_allocate(sizeof *file);
+    file->path = sim_copy_text(path);
     for (uint32_t number = 1; fgets(line, sizeof line, in); number++) {
         add(file, line, number);
     }
@@ -171,7 +171,7 @@ static void violate(struct script_outcome *out, uint64_t seed)
 /* A count of 0 says that the run was given something, and did not use it. */
 static void add_idle_checker(struct script_outcome *out)
 {
-    out->limits = campaign_alloc(2 * sizeof out->limits[0]);
+    out->limits = sim_allocate(2 * sizeof out->limits[0]);
     out->limits[0] = (struct check_limit){.kind = CHECK_LIMIT_TALLY, .count = 1, .text = "named checker: lock"};
     out->limits[1] = (struct check_limit){.kind = CHECK_LIMIT_TALLY, .count = 1, .text = "strict checkers"};
     out->limit_count = 2;
@@ -194,7 +194,7 @@ static void add_counts(struct script_outcome *out, const char *words, uint64_t s
     };
     for (size_t i = 0; i < sizeof counts / sizeof counts[0] && !out->limits; i++) {
         if (hits(words, counts[i].word, seed)) {
-            out->limits = campaign_alloc(sizeof out->limits[0]);
+            out->limits = sim_allocate(sizeof out->limits[0]);
             out->limits[0] = (struct check_limit){.kind = CHECK_LIMIT_TALLY, .count = counts[i].count};
             (void)snprintf(out->limits[0].text, sizeof out->limits[0].text, "%s", counts[i].name);
             out->limit_count = 1;
@@ -238,7 +238,7 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
                    (unsigned long long)salt);
     out->armed[CHECK_ELECTION] = 1;
     out->metric_count = 1;
-    out->metrics = campaign_alloc(6 * sizeof out->metrics[0]);
+    out->metrics = sim_allocate(6 * sizeof out->metrics[0]);
     out->metrics[0] = (struct script_metric){.name = "value", .value = (double)seed * 1.5};
     if (file->scenarios[number].is_experiment) {
         out->metrics[out->metric_count++] = (struct script_metric){.name = "objectives_stated", .value = 1};
@@ -250,7 +250,7 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
         out->metrics[out->metric_count++] = (struct script_metric){.name = "is_as_observed", .value = 1};
     }
     out->sometimes_count = 1;
-    out->sometimes = campaign_alloc(sizeof out->sometimes[0]);
+    out->sometimes = sim_allocate(sizeof out->sometimes[0]);
     out->sometimes[0] =
         (struct script_sometimes){.name = "often", .was_true = seed > number_behind(words, "rare ")};
 }

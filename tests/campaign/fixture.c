@@ -3,7 +3,7 @@
 #include "tests/campaign/fixture.h"
 
 #include "reports/report.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/print.h"
 
 #include <assert.h>

@@ -131,9 +131,9 @@ static void deliver(const struct kv *kv, uint32_t flags, int64_t *next)
 static const struct check_violation *run(uint64_t seed, bool repeats)
 {
     struct call calls[CALLS] = {0};
-    struct kv *kv = kv_new(&check_memory, &(struct kv_lease_hooks){0}, &(struct kv_observer){0});
+    struct kv *kv = kv_new(&sim_memory, &(struct kv_lease_hooks){0}, &(struct kv_observer){0});
     sim_random_init(&dice, seed, 0, 0, SIM_FOR_WORLD);
-    base_arena_init(&arena, &check_memory);
+    base_arena_init(&arena, &sim_memory);
     box_open_with((struct check_options){.sees_compactions = true});
     const struct kv_op watched = {.key = base_bytes_of("a"),
                                   .range_end = base_bytes_of("z"),

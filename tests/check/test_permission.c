@@ -15,7 +15,7 @@ static uint64_t send_change(enum wire_auth action, const char *role, uint64_t ac
                                             .role = base_bytes_of(role),
                                             .key = base_bytes_of(key),
                                             .range_end = base_bytes_of(end)};
-    struct base_buffer arguments = {.allocator = &check_memory};
+    struct base_buffer arguments = {.allocator = &sim_memory};
     uint64_t id = box_send(1, wire_auth_request(&change, &arguments));
     base_buffer_release(&arguments);
     return id;

@@ -74,19 +74,14 @@ Test(check_unpack, zstd)
     refused(packed, size - 4, "found a zstd file that is truncated or damaged, expected an intact file");
 }
 
-Test(check_unpack, utf16_with_a_mark_and_without)
+Test(check_unpack, utf16_needs_its_mark)
 {
-    static const char ascii[] = "\xff\xfe{\0:\0p\0";
     struct check_file_text text;
-    cr_assert(unpack(ascii, sizeof ascii - 1, &text));
-    cr_assert_eq(text.size, 6); /* The mark is one of UTF-8 now. */
-    free(text.bytes);
-    cr_assert(unpack("\0{\0:\0p", 6, &text));
-    cr_assert_eq(memcmp(text.bytes, "{:p", 3), 0);
-    free(text.bytes);
-    cr_assert(unpack("h\0\xe9\0\x3d\xd8\x00\xde\n\0", 10, &text));
+    cr_assert(unpack("\xff\xfeh\0\xe9\0\x3d\xd8\x00\xde\n\0", 12, &text));
+    cr_assert_eq(text.size, 8);
     cr_assert_eq(memcmp(text.bytes, "h\xc3\xa9\xf0\x9f\x98\x80\n", text.size), 0);
     free(text.bytes);
+    cr_assert_not(unpack("\0{\0:\0p", 6, &text));
 }
 
 Test(check_unpack, lines_may_end_in_a_return)
@@ -113,10 +108,10 @@ Test(check_unpack, what_grows_beyond_measure_is_refused)
 Test(check_unpack, others_are_named)
 {
     refused("PK\x03\x04....", 8,
-            "found a zip archive, expected text in UTF-8 or UTF-16, plain or compressed with gzip or zstd");
+            "found a zip archive, expected text in UTF-8, or in UTF-16 with a byte order mark, plain or compressed with gzip or zstd");
     refused("\x7f"
             "ELF\x02\x01\x01\0\0\0",
-            10, "found a NUL byte, expected text in UTF-8 or UTF-16, plain or compressed with gzip or zstd");
+            10, "found a NUL byte, expected text in UTF-8, or in UTF-16 with a byte order mark, plain or compressed with gzip or zstd");
     struct check_file_text text;
     cr_assert_not(check_unpack("/nowhere/at/all", &text));
     cr_assert_str_eq(text.error, "found No such file or directory, expected a file that can be read");

@@ -27,6 +27,26 @@ has 'missed, with 12 a day'
 sed 's/"100ms"/"500ms"/; s/timeout":"1s"/timeout":"5s"/' etcd.log >patient.log
 reads 0 'heartbeat 500 ms, election timeout 5 s' patient.log
 
+test_case "UTF-16 and the zeros of a power loss change no answer"
+cat >start <<'END'
+{"level":"info","ts":"2025-05-02T08:00:00Z","msg":"starting an etcd server","name":"m1","heartbeat-interval":"100ms","election-timeout":"1s"}
+{"level":"info","ts":"2025-05-02T08:00:01Z","msg":"a1 switched to configuration voters=(161 178 195)"}
+{"level":"info","ts":"2025-05-02T08:00:02Z","msg":"raft.node: a1 elected leader a1 at term 2"}
+{"level":"info","ts":"2025-05-02T08:00:03Z","msg":"published local member to cluster through raft","local-member-id":"a1"}
+END
+alarm='{"alarm":"NOSPACE","from":"a1","level":"warn","msg":"alarm raised","site":"Zürich","ts":"2025-05-02T08:30:00Z"}'
+slow='{"level":"warn","ts":"2025-05-02T08:16:00Z","msg":"apply request took too long","took":"750.2µs","expected-duration":"500µs"}'
+for way in UTF-8 UTF-16; do
+    { cat start && echo "$alarm"; } | iconv -f UTF-8 -t $way >alarm.log
+    reads 1 'Your cluster is broken' alarm.log
+    { cat start && echo "$slow"; } | iconv -f UTF-8 -t $way >slow.log
+    reads 0 'the longest 0.00075 s' slow.log
+done
+{ cat start && printf '{"level":"in' && head -c 100 /dev/zero && echo "$alarm"; } >torn.log
+reads 1 'Your cluster is broken' torn.log
+iconv -f UTF-16 -t UTF-16LE alarm.log >unmarked.log
+reads 2 'found a zero byte' unmarked.log
+
 test_case "as k3s, journalctl and PowerShell save it, and twice"
 {
     echo 'Mar 01 00:00:00 a k3s[7]: time="2025-03-01T00:00:00Z" level=info msg="Running kube-apiserver --etcd-servers=https://127.0.0.1:2379 --x=a,b"'

@@ -85,7 +85,7 @@ Test(gdb_protocol, bad_arguments_are_malformed)
 Test(gdb_protocol, random_bytes_survive_encoding_after_noise)
 {
     struct sim_random random;
-    struct base_buffer packet = {.allocator = &server_memory};
+    struct base_buffer packet = {.allocator = &sim_memory};
     sim_random_init(&random, 1, 0, 0, SIM_FOR_WORLD);
     for (uint64_t round = 0; round < round_count(); round++) {
         uint8_t bytes[64];

@@ -48,7 +48,7 @@ static bool says(struct base_bytes file, const char *verdict)
 
 Test(etcd_wal_file, cuts_are_torn_tails_and_changed_data_is_found)
 {
-    struct base_buffer file = {.allocator = &server_memory};
+    struct base_buffer file = {.allocator = &sim_memory};
     struct sim_random random;
     size_t offsets[ENTRY_COUNT];
     uint32_t checksum = 0x12345678;

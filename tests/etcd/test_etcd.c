@@ -79,7 +79,7 @@ Test(etcd_driver, a_transaction_reply_keeps_its_results)
 {
     struct base_arena arena;
     struct wire_response reply;
-    base_arena_init(&arena, &server_memory);
+    base_arena_init(&arena, &sim_memory);
     cr_assert(etcd_decode(WIRE_KV, KV_TXN, BYTES(txn), &arena, &reply));
     cr_assert(reply.revision == 9 && reply.result.succeeded && reply.result.result_count == 1);
     cr_assert(base_bytes_equal(reply.result.results[0].records[0].value, BYTES("v")));
@@ -208,7 +208,7 @@ Test(etcd_driver, decoders_survive_mutated_input)
     int rounds = getenv("FAULTLINE_DEEP") ? 1000000 : 10000;
     int mismatches = 0;
     sim_random_init(&random, 1, 0, 0, SIM_FOR_WORLD);
-    base_arena_init(&arena, &server_memory);
+    base_arena_init(&arena, &sim_memory);
     for (int round = 0; round < rounds; round++) {
         struct wire_message message;
         struct etcd_line line;

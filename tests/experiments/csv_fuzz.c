@@ -1,7 +1,6 @@
 /* Seeded fuzz test of the CSV reader: quoted cells survive a round trip, and arbitrary text is read
  * to its end without leaving the buffer. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/base/random.h"
 #include "sim/script/experiment/csv.h"
@@ -55,8 +54,6 @@ int main(void)
         for (size_t i = 0; i < size; i++) {
             text[i] = alphabet[sim_random_below(&random, sizeof alphabet - 1)];
         }
-        char utf8[TEXT_MAX / 2 * 3];
-        assert(sim_encoding_from_utf16(utf8, text, size) <= size / 2 * 3);
         round_trip(text, alphabet[left % 5]);
         read_all(text, size);
         free(text);

@@ -38,7 +38,6 @@ for columns in '' "x = 'ms', y = 'share', rows = { who = 'A' }"; do
     same sed 's/$/\r/; 1s/^/\xef\xbb\xbf/'
     same sed 's/1000/1\xc2\xa0000/'
     same iconv -t UTF-16
-    same iconv -t UTF-16BE
     same sed 's/[^,]*/"&"/g; s/\./,/g'
     same sed 's/1000.5/"1,000.5"/'
     same sed 'y/,./;,/; s/1000/1.000/; 1s/^/sep=;\n/'

@@ -5,7 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/random.h"
 #include "sim/check/histories/txn_import.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "tests/harness/law_seed.h"
 #include "tests/models/store.h"
 

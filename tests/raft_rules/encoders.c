@@ -30,7 +30,7 @@ static void add_part(struct base_buffer *out, struct base_buffer *part)
 {
     server_buffer_add(out, base_buffer_view(part));
     base_buffer_release(part);
-    base_buffer_init(part, &server_memory);
+    base_buffer_init(part, &sim_memory);
 }
 
 void encode_json(const struct sample *sample, const char *gap, struct base_buffer *out)
@@ -85,7 +85,7 @@ static void add_segment(struct base_buffer *out, struct base_buffer *segment)
 static void define(struct base_buffer *out, int64_t id, const char *name, const char *const *names,
                    const int64_t *types, uint32_t count)
 {
-    struct base_buffer segment = {.allocator = &server_memory};
+    struct base_buffer segment = {.allocator = &sim_memory};
     add_signed(&segment, -id);
     base_put_u8(&segment, names ? 3 : 2);
     ADD(&segment, "\1\1");
@@ -113,7 +113,7 @@ static void define(struct base_buffer *out, int64_t id, const char *name, const 
 static void encode_call(const struct sample *sample, uint32_t number, struct base_buffer *out)
 {
     enum { INT = 2, UINT = 3, STRING = 6, REQUEST = 64, ARGUMENTS, ENTRY, ENTRIES };
-    struct base_buffer segment = {.allocator = &server_memory};
+    struct base_buffer segment = {.allocator = &sim_memory};
     if (number == 0) {
         define(out, REQUEST, "Request", (const char *[]){"ServiceMethod", "Seq"}, (int64_t[]){STRING, UINT},
                2);
@@ -160,7 +160,7 @@ static void add_varint(struct base_buffer *out, uint64_t number)
 
 static void encode_protobuf(const struct sample *sample, struct base_buffer *out)
 {
-    struct base_buffer entry = {.allocator = &server_memory};
+    struct base_buffer entry = {.allocator = &sim_memory};
     ADD(out, "\x08");
     add_varint(out, sample->term);
     ADD(out, "\x10");
@@ -190,8 +190,8 @@ static void add_frame(struct base_buffer *out, uint8_t type, uint8_t flags, uint
 static void encode_grpc(const struct sample *sample, uint32_t number, struct base_buffer *out)
 {
     enum { DATA = 0, HEADERS = 1, SETTINGS = 4, END_STREAM = 1, END_HEADERS = 4 };
-    struct base_buffer part = {.allocator = &server_memory};
-    struct base_buffer message = {.allocator = &server_memory};
+    struct base_buffer part = {.allocator = &sim_memory};
+    struct base_buffer message = {.allocator = &sim_memory};
     if (number == 0) {
         ADD(out, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
         add_frame(out, SETTINGS, 0, 0, (struct base_bytes){0});
@@ -236,7 +236,7 @@ static void encode_msgpack(const struct sample *sample, struct base_buffer *out)
 
 void encode(enum encoding encoding, const struct sample *sample, uint32_t number, struct base_buffer *out)
 {
-    struct base_buffer body = {.allocator = &server_memory};
+    struct base_buffer body = {.allocator = &sim_memory};
     if (encoding == WORD_LINES || encoding == WORDS_AFTER_LONG_LENGTHS) {
         encode_words(sample, &body);
     } else if (encoding < NET_RPC) {

@@ -106,7 +106,7 @@ static void receive(void *context, const struct server_decoded *message)
 /* With `is_split`, the bytes come in pieces of any size. Without a connection, they are one datagram. */
 static struct received decode(struct base_bytes bytes, bool has_connection, bool is_split)
 {
-    struct received received = {.content = {.allocator = &server_memory}};
+    struct received received = {.content = {.allocator = &sim_memory}};
     struct server_decoding decoding = {.style = {.separators = " \t"},
                                        .context = &received,
                                        .message = receive};
@@ -145,7 +145,7 @@ Test(raft_rules_decoders, each_message_is_read_once_however_its_bytes_are_split)
 {
     for (uint32_t round = begin_rounds(2000); round > 0; round--) {
         enum encoding encoding = (enum encoding)(round % ENCODING_COUNT);
-        struct base_buffer bytes = {.allocator = &server_memory};
+        struct base_buffer bytes = {.allocator = &sim_memory};
         struct sample samples[SAMPLES_MAX];
         uint64_t ends[SAMPLES_MAX];
         uint32_t count = 1 + below(SAMPLES_MAX);
@@ -224,7 +224,7 @@ Test(raft_rules_decoders, damaged_bytes_give_messages_or_are_reported_as_unreada
     uint32_t unreadable_counts[ENCODING_COUNT] = {0};
     for (uint32_t round = begin_rounds(18000); round > 0; round--) {
         enum encoding encoding = (enum encoding)(round % ENCODING_COUNT);
-        struct base_buffer bytes = {.allocator = &server_memory};
+        struct base_buffer bytes = {.allocator = &sim_memory};
         for (uint32_t slot = 0; slot < 2; slot++) {
             struct sample sample = draw_sample();
             sample.entry_count %= 4;
@@ -248,7 +248,7 @@ Test(raft_rules_decoders, damaged_bytes_give_messages_or_are_reported_as_unreada
 
 static bool is_readable(const char *opening, size_t count, const char *middle, const char *closing)
 {
-    struct base_buffer bytes = {.allocator = &server_memory};
+    struct base_buffer bytes = {.allocator = &sim_memory};
     for (size_t slot = 0; slot < 2 * count + 1; slot++) {
         const char *const parts[] = {opening, middle, closing};
         server_buffer_add(&bytes, base_bytes_of(parts[(slot >= count) + (slot > count)]));
@@ -277,7 +277,7 @@ Test(raft_rules_decoders, arbitrary_messages_are_not_taken_for_raft)
     for (uint32_t round = begin_rounds(30); round > 0; round--) {
         struct driver_recording *recording = driver_recording_new(3, "");
         for (uint32_t serial = 0; serial < 60; serial++) {
-            struct base_buffer bytes = {.allocator = &server_memory};
+            struct base_buffer bytes = {.allocator = &sim_memory};
             struct sample sample = {below(4), below(4), below(3), ""};
             (void)snprintf(sample.value, sizeof sample.value, "value%" PRIu32 "z", serial);
             driver_recording_add_value(recording, base_bytes_of(sample.value));

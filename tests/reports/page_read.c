@@ -15,7 +15,7 @@ static char *element(const char *page, const char *start)
         return NULL;
     }
     from += strlen(start);
-    char *text = campaign_alloc((size_t)(to - from) + 1);
+    char *text = sim_allocate((size_t)(to - from) + 1);
     memcpy(text, from, (size_t)(to - from));
     return text;
 }

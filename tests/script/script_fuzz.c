@@ -125,7 +125,7 @@ static void damage(char *script, struct sim_random *random)
 static void read_dependencies(const char *script)
 {
     struct base_arena arena;
-    base_arena_init(&arena, &script_memory);
+    base_arena_init(&arena, &sim_memory);
     struct script_tree *tree = script_tree_new(base_bytes_of(script), 0);
     const struct script_term *term = script_dependencies_read(tree, &arena);
     for (; term; term = term->next) {

@@ -97,7 +97,7 @@ static void print(const struct script_tree *tree, const struct script_node *node
 /* Returns whether the text is Lua. The parser must end on any other too. */
 static bool compare(struct base_bytes text, const char *name)
 {
-    struct base_buffer code = {.allocator = &script_memory};
+    struct base_buffer code = {.allocator = &sim_memory};
     struct base_buffer printed = code;
     struct base_buffer printed_code = code;
     struct script_tree *tree = script_tree_new(text, 0);
@@ -179,7 +179,7 @@ static bool compare_damaged(uint64_t seed)
 /* Neither deep nesting nor a long chain may exhaust the stack. */
 static void expect_refusal(const char *repeated)
 {
-    struct base_buffer text = {.allocator = &script_memory};
+    struct base_buffer text = {.allocator = &sim_memory};
     put(&text, "x = ", 4);
     for (int count = 0; count < 100000; count++) {
         put(&text, repeated, strlen(repeated));

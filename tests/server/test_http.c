@@ -71,7 +71,7 @@ static char *parse(enum server_http_input input, const char *text, size_t size, 
                    char outcome[TEXT_MAX])
 {
     struct server_http_parser parser;
-    struct base_buffer out = {.allocator = &server_memory};
+    struct base_buffer out = {.allocator = &sim_memory};
     enum server_http_event event = SERVER_HTTP_MORE;
     server_http_init(&parser, input);
     for (size_t at = 0; at < size && event != SERVER_HTTP_MALFORMED; at += step) {

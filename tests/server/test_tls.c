@@ -58,7 +58,7 @@ static void converse(const char *suite)
 /* Returns whether the tap read the whole conversation. */
 static bool replay(bool is_client, size_t piece)
 {
-    struct base_buffer plain = {.allocator = &server_memory};
+    struct base_buffer plain = {.allocator = &sim_memory};
     struct tls_tap *tap = tls_tap_new(&draws, is_client);
     for (int i = 0; i < FLIGHTS; i++) {
         for (size_t at = 0; at < flights[i].size; at += piece) {
@@ -93,7 +93,7 @@ Test(server_tls, an_unknown_key_or_suite_is_opaque)
 static bool reads_cut_record(size_t kept_bytes, uint8_t next_size)
 {
     const uint8_t next[64] = {23, 3, 3, 0, next_size};
-    struct base_buffer plain = {.allocator = &server_memory};
+    struct base_buffer plain = {.allocator = &sim_memory};
     struct tls_tap *tap = tls_tap_new(&draws, true);
     for (int i = 0; i < FLIGHTS; i++) {
         size_t size = flights[i].size - (i == FLIGHTS - 1 ? sizeof "pong" + 21 - kept_bytes : 0);

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/exhaust/listing.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/night/remembered.h"
 #include "sim/campaign/selection.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/target/target.h"
 
@@ -126,8 +126,8 @@ static bool take_steps(void *context, uint64_t task, struct base_bytes result)
     }
     job->has_known_finding |= header.is_known;
     size_t size = result.size - sizeof header;
-    listing->marks = header.marks[0] != '\0' ? campaign_text_copy(header.marks) : NULL;
-    listing->steps = memcpy(campaign_alloc(size + 1), result.data + sizeof header, size);
+    listing->marks = header.marks[0] != '\0' ? sim_copy_text(header.marks) : NULL;
+    listing->steps = memcpy(sim_allocate(size + 1), result.data + sizeof header, size);
     listing->step_count = (uint32_t)(size / sizeof *listing->steps);
     for (uint32_t i = 0; i < listing->step_count; i++) {
         make_printable(listing->steps[i].subject);
@@ -189,8 +189,8 @@ static bool list_level(struct exhaust_job *job)
 
 bool exhaust_expand_unit(struct exhaust_job *job, struct campaign_unit *unit)
 {
-    struct exhaust_plan *plan = campaign_alloc(sizeof *plan);
-    struct script_scenario *scenario = campaign_alloc(sizeof *scenario);
+    struct exhaust_plan *plan = sim_allocate(sizeof *plan);
+    struct script_scenario *scenario = sim_allocate(sizeof *scenario);
     *scenario = *unit->scenario;
     scenario->exhaust = plan;
     scenario->arms = NULL; /* These are about many seeds without added faults. */
@@ -321,9 +321,9 @@ static bool choose_faults(struct exhaust_request *request, const struct sim_targ
 /* With --time, no scenario gets to its other trials before each has had one of every group. */
 static void put_groups_first(struct campaign_plan *plan)
 {
-    uint64_t *order = campaign_alloc(plan->task_count * sizeof *order);
+    uint64_t *order = sim_allocate(plan->task_count * sizeof *order);
     uint64_t count = 0;
-    plan->places = campaign_alloc(plan->task_count * sizeof *plan->places);
+    plan->places = sim_allocate(plan->task_count * sizeof *plan->places);
     for (int round = 0; round < 2; round++) {
         for (uint64_t task = 0; task < plan->task_count; task++) {
             size_t unit = 0;

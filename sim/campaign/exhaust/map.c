@@ -29,7 +29,7 @@ void exhaust_note_result(struct campaign_tally *tally, uint64_t run, struct exha
         return;
     }
     if (!tally->trials) {
-        tally->trials = campaign_alloc(tally->scenario->exhaust->trial_count * sizeof result);
+        tally->trials = sim_allocate(tally->scenario->exhaust->trial_count * sizeof result);
     }
     tally->trials[run - 1] = result;
 }
@@ -192,9 +192,9 @@ void exhaust_map_init(struct exhaust_map *map, const struct campaign_tally *tall
 {
     const struct exhaust_plan *plan = tally->scenario->exhaust;
     *map = (struct exhaust_map){.tally = tally, .plan = plan};
-    map->cells = campaign_alloc(plan->listing_count * sizeof(struct exhaust_cell *));
+    map->cells = sim_allocate(plan->listing_count * sizeof(struct exhaust_cell *));
     for (uint32_t i = 0; i < plan->listing_count; i++) {
-        map->cells[i] = campaign_alloc(plan->listings[i].step_count * sizeof(struct exhaust_cell));
+        map->cells[i] = sim_allocate(plan->listings[i].step_count * sizeof(struct exhaust_cell));
     }
     for (uint32_t slot = 0; slot < plan->trial_count; slot++) {
         if (plan->trials[slot].level > 0) {

@@ -51,7 +51,7 @@ struct exhaust_listing *exhaust_plan_add_listing(struct exhaust_plan *plan)
 
 void exhaust_plan_add_trial(struct exhaust_plan *plan, struct exhaust_trial trial, const char *text)
 {
-    trial.text = campaign_text_copy(text);
+    trial.text = sim_copy_text(text);
     plan->trials = campaign_grow(plan->trials, plan->trial_count, sizeof trial);
     plan->trials[plan->trial_count++] = trial;
     plan->listings[trial.listing].has_trials |= trial.level > 0;

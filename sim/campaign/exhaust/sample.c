@@ -40,7 +40,7 @@ static void name_sample(struct script_scenario *scenario, struct exhaust_plan *t
 {
     struct campaign_text_stream name;
     fprintf(campaign_text_open(&name), "%s" CAMPAIGN_SAMPLE_SUFFIX, scenario->name);
-    trials->sampled_scenario = campaign_text_copy(scenario->name);
+    trials->sampled_scenario = sim_copy_text(scenario->name);
     trials->sample_name = campaign_text_close(&name);
     scenario->name = trials->sample_name;
 }

@@ -1,8 +1,8 @@
 /* A plan as JSON. The manual's page on formats describes it. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
 
-#include "sim/campaign/memory.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -73,9 +73,9 @@ static bool read_listing(json_t *object, size_t trial_count, struct exhaust_list
     }
     listing->seed = (uint64_t)seed;
     listing->source = (uint32_t)source;
-    listing->marks = marks[0] != '\0' ? campaign_text_copy(marks) : NULL;
+    listing->marks = marks[0] != '\0' ? sim_copy_text(marks) : NULL;
     listing->step_count = (uint32_t)json_array_size(steps);
-    listing->steps = campaign_alloc(listing->step_count * sizeof *listing->steps);
+    listing->steps = sim_allocate(listing->step_count * sizeof *listing->steps);
     for (uint32_t i = 0; i < listing->step_count; i++) {
         if (!read_step(json_array_get(steps, i), &listing->steps[i])) {
             return false;
@@ -114,10 +114,10 @@ struct exhaust_plan *exhaust_plan_read(const char *text)
     json_t *all = json_loads(text, 0, NULL);
     json_t *listings = json_object_get(all, "listings");
     json_t *trials = json_object_get(all, "trials");
-    struct exhaust_plan *plan = campaign_alloc(sizeof *plan);
+    struct exhaust_plan *plan = sim_allocate(sizeof *plan);
     const char *sampled_scenario = json_string_value(json_object_get(all, "sample_of"));
     if (sampled_scenario) {
-        plan->sampled_scenario = campaign_text_copy(sampled_scenario);
+        plan->sampled_scenario = sim_copy_text(sampled_scenario);
     }
     bool is_valid = json_array_size(trials) > 0;
     for (size_t i = 0; is_valid && i < json_array_size(listings); i++) {

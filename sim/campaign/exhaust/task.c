@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/exhaust/task.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/confirm.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/check/evidence.h"
@@ -97,7 +97,7 @@ static void skip_end(void *context, struct sim_world *world, const struct script
 static void add_limit(struct script_outcome *outcome, enum check_limit_kind kind, uint64_t checkers,
                       const char *text)
 {
-    outcome->limits = campaign_resize(outcome->limits, (outcome->limit_count + 1) * sizeof *outcome->limits);
+    outcome->limits = sim_resize(outcome->limits, (outcome->limit_count + 1) * sizeof *outcome->limits);
     struct check_limit *limit = &outcome->limits[outcome->limit_count++];
     *limit = (struct check_limit){.kind = kind, .checkers = checkers, .count = 1};
     (void)snprintf(limit->text, sizeof limit->text, "%s", text);

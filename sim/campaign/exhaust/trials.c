@@ -13,7 +13,7 @@
 #include "sim/campaign/exhaust/plan.h"
 
 #include "core/base/hash.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -176,8 +176,8 @@ static void find_moments(struct cover *cover, uint32_t first, bool *is_covered)
 
 static void cover_tracks(struct cover *cover, bool has_crashes)
 {
-    bool *is_covered = campaign_alloc(cover->step_count * sizeof *is_covered);
-    cover->moments = campaign_alloc(2 * sizeof *cover->moments * cover->step_count);
+    bool *is_covered = sim_allocate(cover->step_count * sizeof *is_covered);
+    cover->moments = sim_allocate(2 * sizeof *cover->moments * cover->step_count);
     for (uint32_t slot = 0; slot < cover->step_count; slot++) {
         if (is_covered[slot] || cover->steps[slot].kind == SIM_STEP_TRANSFER) {
             continue;
@@ -287,7 +287,7 @@ void exhaust_plan_order(struct exhaust_plan *plan, uint32_t first)
     if (count == 0) {
         return;
     }
-    struct ranked *all = campaign_alloc(count * sizeof *all);
+    struct ranked *all = sim_allocate(count * sizeof *all);
     for (uint32_t i = 0; i < count; i++) {
         const struct exhaust_trial *trial = &plan->trials[first + i];
         all[i] = (struct ranked){{group_of(plan, trial), trial->listing, trial->event, i}, *trial};

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/modes/advice.h"
 
+#include "sim/base/memory.h"
 #include "sim/campaign/claims.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/modes/answer.h"
 #include "sim/campaign/modes/changes.h"
 #include "sim/campaign/modes/described.h"

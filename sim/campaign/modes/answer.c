@@ -3,9 +3,9 @@
 #include "sim/campaign/modes/answer.h"
 
 #include "sim/base/console.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/command_line.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/modes/described.h"
 #include "sim/campaign/modes/objectives.h"
 #include "sim/campaign/modes/observed.h"
@@ -301,7 +301,7 @@ static int compare_names(const void *a, const void *b)
 
 static void print_latency(FILE *out, const struct campaign_tally *tally)
 {
-    const char **names = campaign_alloc(tally->metric_count * sizeof *names);
+    const char **names = sim_allocate(tally->metric_count * sizeof *names);
     size_t count = 0;
     for (size_t i = 0; i < tally->metric_count; i++) {
         if (strncmp(tally->metrics[i].name, LEADER_LATENCY, strlen(LEADER_LATENCY)) == 0) {
@@ -427,7 +427,7 @@ static void print_lines(FILE *out, const char *text, int indent)
 {
     for (const char *at = text; *at != '\0';) {
         size_t size = strcspn(at, "\n");
-        char *line = memcpy(campaign_alloc(size + 1), at, size);
+        char *line = memcpy(sim_allocate(size + 1), at, size);
         campaign_print_wrapped(out, line, indent);
         free(line);
         at += size + (at[size] == '\n');
@@ -439,7 +439,7 @@ static void print_items(FILE *out, const char *text, int indent)
 {
     for (const char *at = text; *at != '\0'; indent = INDENT) {
         size_t size = strcspn(at, "\n");
-        char *line = memcpy(campaign_alloc(size + 1), at, size);
+        char *line = memcpy(sim_allocate(size + 1), at, size);
         sim_console_fill(out, fprintf(out, "%*s", indent, ""), 2 * INDENT, line);
         free(line);
         at += size + (at[size] == '\n');

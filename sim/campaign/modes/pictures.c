@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/campaign/modes/pictures.h"
 
-#include "sim/campaign/memory.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -40,7 +40,7 @@ void campaign_pictures_add(struct campaign_tally *tally, uint64_t seed, const st
         return;
     }
     if (!tally->pictures) {
-        tally->pictures = campaign_alloc(sizeof *tally->pictures);
+        tally->pictures = sim_allocate(sizeof *tally->pictures);
     }
     struct campaign_pictures *pictures = tally->pictures;
     struct campaign_picture picture = {.seed = seed,
@@ -52,11 +52,11 @@ void campaign_pictures_add(struct campaign_tally *tally, uint64_t seed, const st
         for (; slot > 0 && is_worse(&pictures->first[slot - 1], &picture); slot--) {
             pictures->first[slot] = pictures->first[slot - 1];
         }
-        picture.activity = campaign_text_copy(outcome->activity);
+        picture.activity = sim_copy_text(outcome->activity);
         pictures->first[slot] = picture;
     } else if (is_worse(&picture, campaign_picture_worst(tally))) {
         free(pictures->later.activity);
-        picture.activity = campaign_text_copy(outcome->activity);
+        picture.activity = sim_copy_text(outcome->activity);
         pictures->later = picture;
     }
 }

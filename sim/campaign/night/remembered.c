@@ -28,10 +28,10 @@ void campaign_remembered_add(struct campaign_remembered_list *list, struct campa
 {
     assert(entry.seeds.first <= entry.seeds.last);
     assert(entry.seeds.is_sample || entry.seeds.first == entry.seeds.last);
-    entry.file = campaign_text_copy(entry.file);
-    entry.name = campaign_text_copy(entry.name);
+    entry.file = sim_copy_text(entry.file);
+    entry.name = sim_copy_text(entry.name);
     if (entry.trial) {
-        entry.trial = campaign_text_copy(entry.trial);
+        entry.trial = sim_copy_text(entry.trial);
     }
 
     list->items = campaign_grow(list->items, list->count, sizeof entry);

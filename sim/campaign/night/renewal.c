@@ -3,8 +3,8 @@
 #include "sim/campaign/night/renewal.h"
 
 #include "sim/base/affixes.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/night/samples.h"
 #include "sim/campaign/selection.h"
 #include "sim/campaign/statistics/regression.h"
@@ -151,7 +151,7 @@ void campaign_remember_unsettled(struct campaign_remembered_list *list,
 {
     size_t count = campaign->tally_count;
     const struct script_scenario **scenarios =
-        campaign_alloc((count + 1) * sizeof(const struct script_scenario *));
+        sim_allocate((count + 1) * sizeof(const struct script_scenario *));
     for (size_t slot = 0; slot < count; slot++) {
         scenarios[slot] = campaign->tallies[slot].scenario;
     }

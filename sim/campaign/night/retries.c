@@ -99,7 +99,7 @@ void campaign_retries_free(struct campaign_retries *retries)
 static void add_spans(struct campaign_plan *plan, const struct campaign_remembered_list *list)
 {
     const struct script_scenario **scenarios =
-        campaign_alloc(plan->unit_count * sizeof(const struct script_scenario *));
+        sim_allocate(plan->unit_count * sizeof(const struct script_scenario *));
     for (size_t slot = 0; slot < plan->unit_count; slot++) {
         scenarios[slot] = plan->units[slot].scenario;
     }
@@ -113,7 +113,7 @@ static void add_spans(struct campaign_plan *plan, const struct campaign_remember
 
         struct campaign_unit *unit = &plan->units[slot];
         if (!unit->retries) {
-            unit->retries = campaign_alloc(sizeof *unit->retries);
+            unit->retries = sim_allocate(sizeof *unit->retries);
             unit->retries->fresh_first = unit->seed_first;
             unit->retries->fresh_last = unit->seed_last;
         }

@@ -43,7 +43,7 @@ void campaign_samples_begin(struct campaign_tally *tally, const struct campaign_
         return;
     }
 
-    tally->samples = campaign_alloc(sizeof *tally->samples);
+    tally->samples = sim_allocate(sizeof *tally->samples);
     struct campaign_retries *own = &tally->samples->retries;
     own->fresh_first = retries->fresh_first;
     own->fresh_last = retries->fresh_last;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/campaign/statistics/grid.h"
 
-#include "sim/campaign/memory.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +14,7 @@ char *campaign_grid_text(const struct script_scenario *experiment, uint32_t poin
         const struct script_value *value = script_point_value(experiment, point, axis);
         size += strlen(value->name) + strlen(value->text) + 2;
     }
-    char *text = campaign_alloc(size);
+    char *text = sim_allocate(size);
     size_t used = 0;
     for (uint32_t axis = 0; axis < experiment->axis_count; axis++) {
         const struct script_value *value = script_point_value(experiment, point, axis);
@@ -36,11 +36,11 @@ uint32_t campaign_grid_axis(const struct script_scenario *experiment, const char
 static char *name_of_point(const struct script_scenario *experiment, uint32_t point)
 {
     if (experiment->axis_count == 0) {
-        return campaign_text_copy(experiment->name);
+        return sim_copy_text(experiment->name);
     }
     char *values = campaign_grid_text(experiment, point);
     size_t size = strlen(experiment->name) + strlen(values) + 4;
-    char *name = campaign_alloc(size);
+    char *name = sim_allocate(size);
     (void)snprintf(name, size, "%s [%s]", experiment->name, values);
     free(values);
     return name;
@@ -93,8 +93,8 @@ static void add_expect(const struct script_scenario *experiment, uint32_t point,
 
 struct script_scenario *campaign_grid_scenario(const struct script_scenario *experiment, uint32_t point)
 {
-    struct script_scenario *scenario = campaign_alloc(sizeof *scenario);
-    struct script_expect *expects = campaign_alloc((experiment->expect_count + 1) * sizeof *expects);
+    struct script_scenario *scenario = sim_allocate(sizeof *scenario);
+    struct script_expect *expects = sim_allocate((experiment->expect_count + 1) * sizeof *expects);
     *scenario = *experiment;
     scenario->name = name_of_point(experiment, point);
     scenario->point = point;

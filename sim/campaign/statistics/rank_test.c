@@ -1,8 +1,8 @@
 /* Tied values share the mean of their ranks. Ranks are doubled, so that this mean is an integer. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/campaign/statistics/rank_test.h"
 
-#include "sim/campaign/memory.h"
 
 #include <assert.h>
 #include <math.h>
@@ -57,7 +57,7 @@ static struct pool pool_of(struct campaign_sample low, struct campaign_sample hi
     bool is_flipped = low.count < high.count;
     double sign = is_flipped ? -1 : 1;
     struct pool pool = {.count = low.count + high.count};
-    pool.items = campaign_alloc(pool.count * sizeof *pool.items);
+    pool.items = sim_allocate(pool.count * sizeof *pool.items);
     for (size_t i = 0; i < low.count; i++) {
         pool.items[i] = (struct ranked){.value = sign * low.values[i], .is_chosen = is_flipped};
     }
@@ -79,7 +79,7 @@ static double exact_tail(const struct pool *pool)
 {
     /* ways[size * width + sum] counts the subsets of the items so far with that size and sum of ranks. */
     size_t width = 2 * pool->count * pool->chosen_count + 1;
-    double *ways = campaign_alloc((pool->chosen_count + 1) * width * sizeof *ways);
+    double *ways = sim_allocate((pool->chosen_count + 1) * width * sizeof *ways);
     ways[0] = 1;
     for (size_t i = 0; i < pool->count; i++) {
         size_t rank = pool->items[i].rank;

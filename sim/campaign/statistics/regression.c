@@ -190,7 +190,7 @@ static double for_worse(double (*test)(struct campaign_sample low, struct campai
 /* The smallest k for which at most k metrics could reach a k-th of the rate. */
 static size_t count_shares(const struct campaign_changes *changes)
 {
-    struct campaign_metric floors = {.values = campaign_alloc((changes->count + 1) * sizeof(double))};
+    struct campaign_metric floors = {.values = sim_allocate((changes->count + 1) * sizeof(double))};
     for (size_t i = 0; i < changes->count; i++) {
         if (changes->items[i].result != CAMPAIGN_CHANGE_ONE_SIDED) {
             floors.values[floors.count++] = for_worse(campaign_rank_test_floor, &changes->items[i]);
@@ -208,7 +208,7 @@ static size_t count_shares(const struct campaign_changes *changes)
 static struct campaign_quantiles summary_of(const struct campaign_run_means *runs)
 {
     size_t size = runs->count * sizeof *runs->values;
-    struct campaign_metric sorted = {.values = memcpy(campaign_alloc(size), runs->values, size),
+    struct campaign_metric sorted = {.values = memcpy(sim_allocate(size), runs->values, size),
                                      .count = runs->count};
     struct campaign_quantiles summary;
     campaign_metric_sort(&sorted);
@@ -267,7 +267,7 @@ struct campaign_changes *campaign_changes_new(const struct campaign *before, con
                                               double limit_percent)
 {
     static const struct campaign_tally absent;
-    struct campaign_changes *changes = campaign_alloc(sizeof *changes);
+    struct campaign_changes *changes = sim_allocate(sizeof *changes);
     changes->limit_percent = limit_percent;
     for (size_t i = 0; i < now->tally_count; i++) {
         const struct campaign_tally *earlier = find_tally(before, now->tallies[i].scenario);

@@ -112,7 +112,7 @@ struct cursor {
 
 static struct cursor *new_cursors(const struct campaign_tally *tally, const struct campaign_metric *metric)
 {
-    struct cursor *cursors = campaign_alloc((tally->timed_run_count + 1) * sizeof *cursors);
+    struct cursor *cursors = sim_allocate((tally->timed_run_count + 1) * sizeof *cursors);
     size_t first = 0;
     size_t sum = 0;
     for (size_t run = 0; run < tally->timed_run_count && sum < metric->sum_count; run++) {
@@ -213,12 +213,12 @@ struct campaign_series_step *campaign_series(const struct campaign_tally *tally,
     const struct campaign_metric *found = campaign_tally_metric(tally, metric);
     struct series series = {.tally = tally, .metric = found ? found : &none, .stat = stat};
     series.cursors = new_cursors(tally, series.metric);
-    series.samples = campaign_alloc((series.metric->count + 1) * sizeof *series.samples);
-    series.values = campaign_alloc((tally->timed_run_count + 1) * sizeof *series.values);
+    series.samples = sim_allocate((series.metric->count + 1) * sizeof *series.samples);
+    series.values = sim_allocate((tally->timed_run_count + 1) * sizeof *series.values);
 
     assert(campaign_series_length_ns(tally) / step_ns < CAMPAIGN_SERIES_STEPS_MAX);
     *count = (size_t)(campaign_series_length_ns(tally) / step_ns) + 1;
-    struct campaign_series_step *steps = campaign_alloc(*count * sizeof *steps);
+    struct campaign_series_step *steps = sim_allocate(*count * sizeof *steps);
     for (size_t i = 0; i < *count; i++) {
         steps[i] = take_step(&series, (struct campaign_period){i * step_ns, (i + 1) * step_ns});
     }
@@ -284,7 +284,7 @@ struct campaign_period *campaign_series_faults(const struct campaign_tally *tall
         qsort(edges.items, edges.count, sizeof edges.items[0], compare_edges);
     }
 
-    struct campaign_period *periods = campaign_alloc((edges.count + 1) * sizeof *periods);
+    struct campaign_period *periods = sim_allocate((edges.count + 1) * sizeof *periods);
     size_t half = (tally->timed_run_count + 1) / 2;
     size_t faulty = 0;
     *count = 0;

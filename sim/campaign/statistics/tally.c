@@ -117,7 +117,7 @@ static struct campaign_metric *metric_named(struct campaign_tally *tally, const 
     }
     tally->metrics = campaign_grow(tally->metrics, tally->metric_count, sizeof tally->metrics[0]);
     struct campaign_metric *metric = &tally->metrics[tally->metric_count++];
-    *metric = (struct campaign_metric){.name = campaign_text_copy(name)};
+    *metric = (struct campaign_metric){.name = sim_copy_text(name)};
     return metric;
 }
 
@@ -130,7 +130,7 @@ static struct campaign_sometimes *sometimes_named(struct campaign_tally *tally, 
     }
     tally->sometimes = campaign_grow(tally->sometimes, tally->sometimes_count, sizeof tally->sometimes[0]);
     struct campaign_sometimes *sometimes = &tally->sometimes[tally->sometimes_count++];
-    *sometimes = (struct campaign_sometimes){.name = campaign_text_copy(name)};
+    *sometimes = (struct campaign_sometimes){.name = sim_copy_text(name)};
     return sometimes;
 }
 
@@ -215,7 +215,7 @@ static void add_coverage(struct campaign_tally *tally, const struct sim_coverage
 static char *drawn_text(const struct script_outcome *outcome)
 {
     struct base_buffer text = {0};
-    base_buffer_init(&text, &campaign_memory);
+    base_buffer_init(&text, &sim_memory);
     for (uint32_t i = 0; i < outcome->drawn_count; i++) {
         const struct script_param *drawn = &outcome->drawn[i];
         size_t size = strlen(drawn->name) + strlen(drawn->value) + 3;
@@ -224,7 +224,7 @@ static char *drawn_text(const struct script_outcome *outcome)
         text.size = (size_t)(at - (char *)text.data) + strlen(at);
     }
     *base_buffer_extend(&text, 1) = '\0';
-    char *copy = campaign_text_copy((const char *)text.data);
+    char *copy = sim_copy_text((const char *)text.data);
     base_buffer_release(&text);
     return copy;
 }
@@ -304,13 +304,13 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
         .seed = seed,
         .judge = violation ? violation->judge : CHECK_EXPECT,
         .time_ns = violation ? violation->time_ns : 0,
-        .sentence = campaign_text_copy(sentence),
+        .sentence = sim_copy_text(sentence),
         .drawn = drawn_text(outcome),
         .is_first = is_first,
-        .inputs = violation && outcome->inputs ? campaign_text_copy(outcome->inputs) : NULL,
-        .marks = violation && outcome->marks[0] != '\0' ? campaign_text_copy(outcome->marks) : NULL,
-        .log = outcome->log ? campaign_text_copy(outcome->log) : NULL,
-        .activity = outcome->activity ? campaign_text_copy(outcome->activity) : NULL,
+        .inputs = violation && outcome->inputs ? sim_copy_text(outcome->inputs) : NULL,
+        .marks = violation && outcome->marks[0] != '\0' ? sim_copy_text(outcome->marks) : NULL,
+        .log = outcome->log ? sim_copy_text(outcome->log) : NULL,
+        .activity = outcome->activity ? sim_copy_text(outcome->activity) : NULL,
         .finding = kind == CAMPAIGN_PARTED ? NULL : script_outcome_finding(outcome),
     };
     failure->needs_simulation =
@@ -409,7 +409,7 @@ static bool add_run(struct campaign_tally *tally, uint64_t seed, const struct ca
         return false;
     case SCRIPT_INAPPLICABLE:
         tally->inapplicable++;
-        tally->needs = tally->needs ? tally->needs : campaign_text_copy(outcome->error);
+        tally->needs = tally->needs ? tally->needs : sim_copy_text(outcome->error);
         return true;
     }
     assert(false);

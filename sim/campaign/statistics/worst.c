@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/statistics/worst.h"
 
+#include "sim/base/memory.h"
 #include "sim/base/nearest.h"
 #include "sim/campaign/counts.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/expect.h"
 #include "sim/check/evidence.h"
 #include "sim/script/bounds.h"
@@ -34,7 +34,7 @@ void campaign_worst_add(struct campaign_tally *tally, uint64_t seed, const struc
         }
 
         if (!tally->worst) {
-            tally->worst = campaign_alloc(tally->scenario->expect_count * sizeof tally->worst[0]);
+            tally->worst = sim_allocate(tally->scenario->expect_count * sizeof tally->worst[0]);
         }
         double low;
         double high;
@@ -83,7 +83,7 @@ bool campaign_is_broken_by_run(const struct campaign_tally *tally, const struct 
 
 const char *campaign_nearest_metric(const struct campaign_tally *tally, const char *name)
 {
-    const char **names = campaign_alloc((tally->metric_count + 1) * sizeof *names);
+    const char **names = sim_allocate((tally->metric_count + 1) * sizeof *names);
     for (size_t i = 0; i < tally->metric_count; i++) {
         names[i] = tally->metrics[i].name;
     }

@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/timeline/account.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/holds.h"
 #include "sim/campaign/timeline/moments.h"
@@ -89,7 +89,7 @@ static struct campaign_kept row_of(const struct sim_fault_span *period)
                                             .number = period->event,
                                             .kind = is_hold ? SIM_EVENT_HOLD : SIM_EVENT_CUT},
                                   .reason = CAMPAIGN_OF_FAULT,
-                                  .text = campaign_text_copy(period->label),
+                                  .text = sim_copy_text(period->label),
                                   .period = period};
 }
 
@@ -115,7 +115,7 @@ static void pass_trigger(const struct campaign_kept *link, struct campaign_kept 
     for (struct campaign_kept *row = rows; link->trigger && row < rows + count; row++) {
         if (row->event.time_ns == link->event.time_ns && !row->trigger) {
             row->suspicion = link->suspicion;
-            row->trigger = campaign_text_copy(link->trigger);
+            row->trigger = sim_copy_text(link->trigger);
             row->trigger_member = link->trigger_member;
         }
     }
@@ -227,7 +227,7 @@ static void apply_periods(struct campaign_story *timeline)
 
     const struct script_account *account = timeline->account;
     struct campaign_kept *rows =
-        campaign_alloc((timeline->kept_count + account->period_count + 1) * sizeof *rows);
+        sim_allocate((timeline->kept_count + account->period_count + 1) * sizeof *rows);
     size_t count = 0;
     for (uint32_t slot = 0; slot < account->period_count; slot++) {
         const struct sim_fault_span *period = &account->periods[slot];
@@ -433,7 +433,7 @@ char *campaign_account_omissions(const struct campaign_story *timeline, const st
                                  size_t row_count)
 {
     if (!timeline->account) {
-        char *text = campaign_alloc(CAMPAIGN_STANDING_TEXT);
+        char *text = sim_allocate(CAMPAIGN_STANDING_TEXT);
         campaign_standing_print(timeline->standing, text);
         return text;
     }
@@ -484,7 +484,7 @@ static size_t insert(struct campaign_event *rows, size_t count, uint64_t time_ns
     memmove(rows + slot + 1, rows + slot, (count - slot) * sizeof *rows);
     rows[slot] = (struct campaign_event){.time_ns = time_ns,
                                          .machine = machine,
-                                         .text = campaign_text_copy(text),
+                                         .text = sim_copy_text(text),
                                          .kind = CAMPAIGN_ROW_EVENT};
     campaign_names_machine(machine, rows[slot].member);
     return count + 1;

@@ -3,7 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/assembly.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/causes.h"
@@ -38,7 +38,7 @@ static struct rows rows_new(const struct campaign_story *timeline)
 {
     size_t capacity = CAMPAIGN_CAUSE_ROWS + CAMPAIGN_LOG_ROWS + campaign_witness_rows_max(timeline->witness) +
                       CAMPAIGN_GAP_ROWS + CAMPAIGN_LAPSE_ROWS + CAMPAIGN_TRAIL_ROWS + 1;
-    return (struct rows){.all = campaign_alloc(capacity * sizeof(struct campaign_event))};
+    return (struct rows){.all = sim_allocate(capacity * sizeof(struct campaign_event))};
 }
 
 /* Takes the row's text. The row follows those of earlier events and of the same one. */
@@ -56,7 +56,7 @@ static void add_log(const struct campaign_story *timeline, struct rows *rows)
 {
     for (size_t slot = 0; slot < timeline->log_count; slot++) {
         struct campaign_event row = timeline->log[slot];
-        row.text = campaign_text_copy(row.text);
+        row.text = sim_copy_text(row.text);
         insert(rows, row);
     }
 }
@@ -137,7 +137,7 @@ static void format_message(const struct campaign_story *timeline, struct campaig
     if (last->event.number > 0 && !last->text) {
         campaign_names_text(&timeline->names, NULL, &last->event, text, sizeof text);
         last->reason = CAMPAIGN_OF_OBJECT;
-        last->text = campaign_text_copy(text);
+        last->text = sim_copy_text(text);
     }
 }
 
@@ -146,7 +146,7 @@ static void add_ending(const struct campaign_story *timeline, struct rows *rows,
 {
     char *omitted = campaign_account_omissions(timeline, has_all_faults ? NULL : rows->all, rows->count);
     uint64_t number = rows->all[rows->count - 1].number;
-    rows->all = campaign_resize(rows->all, (rows->count + 1 + DIAGNOSIS_REASONS_MAX) * sizeof *rows->all);
+    rows->all = sim_resize(rows->all, (rows->count + 1 + DIAGNOSIS_REASONS_MAX) * sizeof *rows->all);
     if (omitted) {
         struct campaign_event *state = &rows->all[rows->count++];
         *state = (struct campaign_event){.time_ns = timeline->until_ns,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/campaign/timeline/calls.h"
 
-#include "sim/campaign/memory.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -20,7 +20,7 @@ struct campaign_calls {
 
 struct campaign_calls *campaign_calls_new(void)
 {
-    return campaign_alloc(sizeof(struct campaign_calls));
+    return sim_allocate(sizeof(struct campaign_calls));
 }
 
 /* sim/drivers/runtime.lua writes "driver: OPERATION on m1: REASON". */

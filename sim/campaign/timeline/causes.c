@@ -7,7 +7,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/causes.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/account.h"
@@ -840,7 +840,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
                             size_t capacity)
 {
     size_t all = timeline->kept_count + timeline->open_count;
-    struct walk walk = {.timeline = timeline, .rows = campaign_alloc((all + 3) * sizeof walk.rows[0])};
+    struct walk walk = {.timeline = timeline, .rows = sim_allocate((all + 3) * sizeof walk.rows[0])};
     for (size_t i = 0; i < timeline->kept_count; i++) {
         const struct campaign_kept *kept = &timeline->kept[i];
         bool is_candidate = kept->reason != CAMPAIGN_OF_SCRIPT || kept->is_landmark;
@@ -882,7 +882,7 @@ size_t campaign_causes_find(const struct campaign_story *timeline, struct campai
     size_t chosen = rank_rows(&walk, CAMPAIGN_STORY_ROWS - 1 + extra_count);
     capacity = chosen + CAMPAIGN_SPLIT_ROWS < capacity ? chosen + CAMPAIGN_SPLIT_ROWS : capacity;
     show_starts(&walk, chosen);
-    struct row *shown = campaign_alloc((chosen * MACHINES_MAX + 1) * sizeof *shown);
+    struct row *shown = sim_allocate((chosen * MACHINES_MAX + 1) * sizeof *shown);
     size_t count = split_rows(&walk, chosen, shown);
     while (count > capacity) {
         count = split_rows(&walk, --chosen, shown);

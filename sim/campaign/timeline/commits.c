@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/commits.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/timeline/cluster_state.h"
 
 #include <inttypes.h>
@@ -45,7 +45,7 @@ struct campaign_commits {
 
 struct campaign_commits *campaign_commits_new(void)
 {
-    return campaign_alloc(sizeof(struct campaign_commits));
+    return sim_allocate(sizeof(struct campaign_commits));
 }
 
 static void learn_ack(struct campaign_commits *commits, const struct sim_event *event)
@@ -236,7 +236,7 @@ bool campaign_commits_row(const struct campaign_story *timeline, struct campaign
     *row = (struct campaign_event){.time_ns = commit->event.time_ns,
                                    .number = commit->event.number,
                                    .machine = commit->event.machine,
-                                   .text = campaign_text_copy(text)};
+                                   .text = sim_copy_text(text)};
     campaign_names_machine(row->machine, row->member);
     return true;
 }

@@ -2,7 +2,7 @@
 #include "sim/campaign/timeline/ring.h"
 
 #include "sim/base/console.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
@@ -39,7 +39,7 @@ static bool join_last(struct campaign_ring *ring, const struct sim_event *event)
     (void)snprintf(text, sizeof text, "%.*s, and %" PRIu32 " more link%s", (int)ring->last_size, row->text,
                    ring->more, ring->more == 1 ? "" : "s");
     free(row->text);
-    row->text = campaign_text_copy(text);
+    row->text = sim_copy_text(text);
     return true;
 }
 
@@ -77,7 +77,7 @@ void campaign_ring_init(struct campaign_ring *ring, size_t capacity, uint32_t gr
     assert(capacity > 0);
     *ring = (struct campaign_ring){.capacity = capacity, .groups = groups, .until_ns = until_ns};
     ring->sink = (struct sim_sink){.context = ring, .event = keep};
-    ring->events = campaign_alloc(capacity * sizeof ring->events[0]);
+    ring->events = sim_allocate(capacity * sizeof ring->events[0]);
 }
 
 void campaign_ring_release(struct campaign_ring *ring)
@@ -93,7 +93,7 @@ void campaign_ring_release(struct campaign_ring *ring)
 struct campaign_event *campaign_ring_take_events(struct campaign_ring *ring, size_t *count)
 {
     size_t kept = ring->count < ring->capacity ? (size_t)ring->count : ring->capacity;
-    struct campaign_event *events = campaign_alloc(kept * sizeof events[0]);
+    struct campaign_event *events = sim_allocate(kept * sizeof events[0]);
     for (size_t i = 0; i < kept; i++) {
         struct campaign_event *row = &ring->events[(ring->count - kept + i) % ring->capacity];
         events[i] = *row;

@@ -3,7 +3,7 @@
 
 #include "sim/base/bulk_hash.h"
 #include "sim/base/error_line.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/timeline/assembly.h"
 #include "sim/campaign/timeline/calls.h"
@@ -65,7 +65,7 @@ static void join(struct campaign_kept *row, const struct sim_event *event)
     (void)snprintf(text, sizeof text, "%.*s, %s to %s%s", (int)(change - row->text), row->text, from, to,
                    change);
     free(row->text);
-    row->text = campaign_text_copy(text);
+    row->text = sim_copy_text(text);
 }
 
 static void forget_older_half(struct campaign_story *timeline)
@@ -115,7 +115,7 @@ static void join_loss(struct campaign_kept *row, const char *lead, const char *p
     }
     (void)snprintf(text, sizeof text, "%s, and %s%s", row->text, lead, path);
     free(row->text);
-    row->text = campaign_text_copy(text);
+    row->text = sim_copy_text(text);
 }
 
 /* Takes the text. Returns the event's row, which it may share with the event before. */
@@ -160,7 +160,7 @@ static struct campaign_kept *keep(struct campaign_story *timeline, enum campaign
                                   const struct sim_event *event, const char *text)
 {
     return add_row(timeline, reason, event,
-                   text ? campaign_text_copy(text)
+                   text ? sim_copy_text(text)
                         : campaign_names_whole_text(&timeline->names, timeline->sink.recorder, event,
                                                     TEXT_MAX));
 }
@@ -182,7 +182,7 @@ static void keep_fault(struct campaign_story *timeline, const struct sim_event *
     struct campaign_kept *row = keep(timeline, CAMPAIGN_OF_FAULT, event, NULL);
     if (event->kind == SIM_EVENT_FAULT && strstr(row->text, SIM_SLOWDOWN_ENDED)) {
         free(row->text); /* It reads like a fault, but is part of the digest and so cannot change. */
-        row->text = campaign_text_copy("a slowdown ends");
+        row->text = sim_copy_text("a slowdown ends");
     }
 
     if (event->kind == SIM_EVENT_DISK_LOST) {
@@ -192,7 +192,7 @@ static void keep_fault(struct campaign_story *timeline, const struct sim_event *
                recorder->triggering.time_ns == event->time_ns) {
         row->suspicion |= CAMPAIGN_TRIGGERED;
         row->trigger_member = recorder->triggering.member;
-        row->trigger = row->trigger ? row->trigger : campaign_text_copy(recorder->triggering.point);
+        row->trigger = row->trigger ? row->trigger : sim_copy_text(recorder->triggering.point);
     }
 }
 
@@ -244,7 +244,7 @@ static void begin_call(struct campaign_story *timeline, const struct sim_event *
     *call = (struct campaign_kept){.event = *event,
                                    .reason = is_of_object ? CAMPAIGN_OF_OBJECT : CAMPAIGN_OF_CLIENT,
                                    .suspicion = suspicion,
-                                   .text = campaign_text_copy(text)};
+                                   .text = sim_copy_text(text)};
 }
 
 /* Removes a call from those in flight. Returns false if it was not tracked. */
@@ -461,7 +461,7 @@ static void add_log_row(struct campaign_story *timeline, const struct sim_event 
     *row = (struct campaign_event){.time_ns = event->time_ns,
                                    .number = event->number,
                                    .machine = event->machine,
-                                   .text = campaign_text_copy(text)};
+                                   .text = sim_copy_text(text)};
     campaign_names_machine(event->machine, row->member);
 }
 
@@ -686,9 +686,9 @@ void campaign_story_init(struct campaign_story *timeline, const struct campaign_
                                         .groups = campaign_relevant(failure->judge),
                                         .until_ns = failure->time_ns};
     timeline->sink = (struct sim_sink){.context = timeline, .event = take};
-    timeline->kept = campaign_alloc(KEPT_MAX * sizeof timeline->kept[0]);
-    timeline->open = campaign_alloc(OPEN_MAX * sizeof timeline->open[0]);
-    timeline->standing = campaign_alloc(sizeof *timeline->standing);
+    timeline->kept = sim_allocate(KEPT_MAX * sizeof timeline->kept[0]);
+    timeline->open = sim_allocate(OPEN_MAX * sizeof timeline->open[0]);
+    timeline->standing = sim_allocate(sizeof *timeline->standing);
     timeline->commits = campaign_commits_new();
     timeline->calls = campaign_calls_new();
     timeline->own_events = campaign_own_events_new();

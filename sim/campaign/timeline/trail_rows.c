@@ -6,8 +6,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/trail_rows.h"
 
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/fact_text.h"
 #include "sim/campaign/timeline/moments.h"
@@ -33,7 +33,7 @@ struct sim_trail *campaign_trail_new(const struct check_finding *finding)
         return NULL;
     }
 
-    struct sim_trail *trail = campaign_alloc(sizeof *trail);
+    struct sim_trail *trail = sim_allocate(sizeof *trail);
     trail->finding = check_finding_copy(finding);
     return trail;
 }

@@ -4,7 +4,7 @@
 #include "sim/campaign/timeline/why.h"
 
 #include "sim/base/console.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/timeline/client_names.h"
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/script/run/account.h"
@@ -56,7 +56,7 @@ size_t campaign_why_rows(const struct campaign_story *timeline, uint64_t number,
         struct diagnosis_reason *reason = &chain.reasons[slot];
         if (reason->kind == DIAGNOSIS_FAULT) {
             char *label =
-                campaign_client_names_rewrite(&account->client_names, campaign_text_copy(reason->quote));
+                campaign_client_names_rewrite(&account->client_names, sim_copy_text(reason->quote));
             (void)snprintf(reason->quote, sizeof reason->quote, "%s", label);
             free(label);
         }
@@ -65,7 +65,7 @@ size_t campaign_why_rows(const struct campaign_story *timeline, uint64_t number,
         diagnosis_text(&chain, slot, (struct diagnosis_namer){&account->client_names, name_machine}, text);
         out[slot] = (struct campaign_event){.time_ns = timeline->until_ns,
                                             .number = number,
-                                            .text = campaign_text_copy(text),
+                                            .text = sim_copy_text(text),
                                             .kind = CAMPAIGN_ROW_REASON,
                                             .line = reason->line,
                                             .depth = depth_of(&chain, slot, out)};

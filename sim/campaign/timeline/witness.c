@@ -8,8 +8,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/witness.h"
 
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/moments.h"
 #include "sim/trace/call_text.h"
@@ -58,13 +58,13 @@ static int compare_entries(const void *a, const void *b)
 
 struct campaign_witness *campaign_witness_new(const struct check_finding *finding)
 {
-    struct campaign_witness *witness = campaign_alloc(sizeof *witness);
+    struct campaign_witness *witness = sim_allocate(sizeof *witness);
     if (!finding || finding->witness_count == 0) {
         return witness;
     }
     witness->finding = check_finding_copy(finding);
     witness->count = finding->witness_count;
-    witness->entries = campaign_alloc(witness->count * sizeof *witness->entries);
+    witness->entries = sim_allocate(witness->count * sizeof *witness->entries);
     for (uint32_t slot = 0; slot < witness->count; slot++) {
         const struct check_witness *operation = &witness->finding->witness[slot];
         witness->entries[slot].operation = operation;
@@ -150,7 +150,7 @@ void campaign_witness_learn_call(struct campaign_witness *witness, const struct 
         if (entry->operation->returned_ns == event->time_ns || is_unanswered) {
             free(entry->call_text);
             entry->call_count++;
-            entry->call_text = campaign_text_copy(text);
+            entry->call_text = sim_copy_text(text);
             entry->source_at = source_at;
             entry->call_number = event->number;
             entry->invoked_ns = event->time_ns - recorder->took_ns;
@@ -325,7 +325,7 @@ static size_t insert_row(struct campaign_event *rows, size_t count, struct campa
     for (; slot > 0 && is_later(&rows[slot - 1], &row); slot--) {
         rows[slot] = rows[slot - 1];
     }
-    row.text = campaign_text_copy(text);
+    row.text = sim_copy_text(text);
     row.is_marked = true;
     campaign_names_machine(row.machine, row.member);
     rows[slot] = row;

@@ -60,7 +60,7 @@ static int gravity_of(enum campaign_verdict verdict)
 
 struct campaign_reasons *campaign_reasons_new(bool has_part_of_seeds)
 {
-    struct campaign_reasons *list = campaign_alloc(sizeof *list);
+    struct campaign_reasons *list = sim_allocate(sizeof *list);
     list->has_part_of_seeds = has_part_of_seeds;
     return list;
 }
@@ -73,9 +73,9 @@ void campaign_reasons_add(struct campaign_reasons *list, struct campaign_verdict
         return;
     }
 
-    reason.sentence = campaign_text_copy(reason.sentence);
+    reason.sentence = sim_copy_text(reason.sentence);
     if (reason.check) {
-        reason.check = campaign_text_copy(reason.check);
+        reason.check = sim_copy_text(reason.check);
     }
 
     list->items = campaign_grow(list->items, list->count, sizeof reason);

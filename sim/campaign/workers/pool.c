@@ -173,7 +173,7 @@ static void finish(struct run *run, uint64_t task, const uint8_t *data, size_t s
     struct slot *slot = &run->slots[task % WINDOW_MAX];
     assert(!slot->is_finished);
     *slot =
-        (struct slot){.is_finished = true, .is_lost = is_lost, .data = campaign_alloc(size), .size = size};
+        (struct slot){.is_finished = true, .is_lost = is_lost, .data = sim_allocate(size), .size = size};
     if (size > 0) {
         memcpy(slot->data, data, size);
     }
@@ -378,10 +378,10 @@ uint64_t campaign_pool_run(const struct campaign_pool *pool)
 {
     assert(pool->workers > 0 && pool->workers <= CAMPAIGN_WORKERS_MAX);
     struct run run = {.pool = pool};
-    run.workers = campaign_alloc(pool->workers * sizeof run.workers[0]);
-    run.offers = campaign_alloc(pool->workers * sizeof run.offers[0]);
-    run.slots = campaign_alloc(WINDOW_MAX * sizeof run.slots[0]);
-    struct pollfd *polls = campaign_alloc(pool->workers * sizeof polls[0]);
+    run.workers = sim_allocate(pool->workers * sizeof run.workers[0]);
+    run.offers = sim_allocate(pool->workers * sizeof run.offers[0]);
+    run.slots = sim_allocate(WINDOW_MAX * sizeof run.slots[0]);
+    struct pollfd *polls = sim_allocate(pool->workers * sizeof polls[0]);
     struct sigaction ignore = {.sa_handler = SIG_IGN};
     struct sigaction before;
     (void)sigaction(SIGPIPE, &ignore, &before);

@@ -7,7 +7,7 @@
 
 #include "sim/base/affinity.h"
 #include "sim/base/child_wait.h"
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/workers/sharing.h"
 #include "sim/campaign/workers/stop.h"
 
@@ -89,7 +89,7 @@ void campaign_worker_offer_tasks(void)
 static void serve(const struct campaign_pool *pool, int orders, int results)
 {
     struct base_buffer result = {0};
-    base_buffer_init(&result, &campaign_memory);
+    base_buffer_init(&result, &sim_memory);
     uint8_t order[16];
     own_results = results;
     campaign_watch_init(&pool->watch);
@@ -157,8 +157,8 @@ void campaign_worker_start(struct campaign_worker *worker, const struct campaign
                                        .results = results[0],
                                        .complaints = complaints,
                                        .watch = pool->watch};
-    base_buffer_init(&worker->input, &campaign_memory);
-    base_buffer_init(&worker->interim, &campaign_memory);
+    base_buffer_init(&worker->input, &sim_memory);
+    base_buffer_init(&worker->interim, &sim_memory);
 }
 
 bool campaign_worker_order(struct campaign_worker *worker, uint64_t first, uint64_t count)

@@ -453,7 +453,7 @@ static void check_final(const struct list *list)
 {
     struct check_clients *clients = list->clients;
     if (!clients->final_lists) {
-        clients->final_lists = base_zalloc(&check_memory, sizeof *clients->final_lists);
+        clients->final_lists = base_zalloc(&sim_memory, sizeof *clients->final_lists);
     }
     struct seen_final_lists *lists = clients->final_lists;
     lists->of[list->server].cluster = list->cluster;

@@ -23,7 +23,7 @@ struct check_clients *check_clients_new(struct check *check)
                                       .unobserved_from = UINT64_MAX,
                                       .final_stamp = UINT64_MAX,
                                       .lease_margin_ns = INT64_MAX};
-    base_map_init(&clients->keys, &check_memory);
+    base_map_init(&clients->keys, &sim_memory);
     return clients;
 }
 

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/private_values.h"
 #include "sim/check/client/state.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
 #include "sim/check/finding/prose.h"
 
 #include "sim/base/affixes.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <stdio.h>
 #include <stdlib.h>

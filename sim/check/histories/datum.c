@@ -3,7 +3,7 @@
 
 #include "sim/base/encoding.h"
 #include "sim/check/table.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include "core/base/bytes.h"
 #include "sim/base/file_guard.h"
 #include "sim/check/markup.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #include "sim/check/histories/page.h"
 
 #include "sim/check/histories/output.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <inttypes.h>
 #include <stdio.h>

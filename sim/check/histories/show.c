@@ -4,7 +4,7 @@
 #include "sim/check/histories/event.h"
 #include "sim/check/histories/output.h"
 #include "sim/check/histories/value.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <inttypes.h>
 #include <stdio.h>

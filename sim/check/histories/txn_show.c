@@ -2,7 +2,7 @@
 #include "sim/check/histories/txn_show.h"
 
 #include "sim/check/histories/output.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/check/histories/unpack.h"
 
-#include "sim/base/encoding.h"
+#include "sim/base/text_file.h"
 #include "sim/check/histories/sheet.h"
 #include "sim/check/table.h"
 
@@ -22,8 +22,10 @@ struct source {
     unsigned char piece[PIECE];
     size_t size; /* Of what was read last. */
     uint64_t total;
+    unsigned char unpacked[PIECE];
+    struct sim_decoder decoder;
+    struct base_buffer decoded;
     struct check_file_text *text;
-    size_t capacity;
 };
 
 static bool refuse(struct check_file_text *text, const char *found, const char *expected)
@@ -44,21 +46,20 @@ static bool is_within_limit(struct check_file_text *text, uint64_t size)
     return size <= CHECK_TEXT_MAX || refuse(text, "more than 8 GiB of text", "a smaller history");
 }
 
-/* Make room for another piece. Returns false beyond a limit. */
-static bool make_room(struct source *source, bool is_packed)
+/* Decodes a piece, which is empty only at the end. Returns false beyond a limit. */
+static bool add_piece(struct source *source, const unsigned char *bytes, size_t size)
 {
     struct check_file_text *text = source->text;
-    if (!is_within_limit(text, text->size)) {
+    if (!sim_decoder_add(&source->decoder, (struct base_bytes){bytes, size}, &source->decoded)) {
+        (void)snprintf(text->error, sizeof text->error, SIM_TEXT_UNDECODABLE);
         return false;
     }
-    if (is_packed && text->size > UNPACKED_FREE && text->size / CHECK_UNPACKED_MAX > source->total) {
+
+    size = source->decoded.size;
+    if (size > UNPACKED_FREE && size / CHECK_UNPACKED_MAX > source->total) {
         return refuse(text, "a compressed file that grows more than 500-fold", "a history");
     }
-    if (source->capacity - text->size < PIECE) {
-        source->capacity = source->capacity ? source->capacity * 2 : 4 * (size_t)PIECE;
-        text->bytes = check_resize(text->bytes, source->capacity, 1);
-    }
-    return true;
+    return is_within_limit(text, size);
 }
 
 static bool read_plain(struct source *source)
@@ -68,16 +69,13 @@ static bool read_plain(struct source *source)
         if (!is_within_limit(source->text, (uint64_t)status.st_size)) {
             return false;
         }
-        source->capacity = (size_t)status.st_size + PIECE; /* Growing would copy it several times. */
-        source->text->bytes = check_resize(NULL, source->capacity, 1);
+        base_buffer_grow(&source->decoded, (size_t)status.st_size + 1); /* Growing would copy it several times. */
     }
-    do {
-        if (!make_room(source, false)) {
+    for (; source->size > 0; (void)read_piece(source)) {
+        if (!add_piece(source, source->piece, source->size)) {
             return false;
         }
-        memcpy(source->text->bytes + source->text->size, source->piece, source->size);
-        source->text->size += source->size;
-    } while (read_piece(source));
+    }
     return true;
 }
 
@@ -94,14 +92,13 @@ static bool read_gzip(struct source *source)
             if (status == Z_STREAM_END) {
                 (void)inflateReset(&stream);
             }
-            if (!make_room(source, true)) {
+            stream.next_out = source->unpacked;
+            stream.avail_out = PIECE;
+            status = inflate(&stream, Z_NO_FLUSH);
+            if (stream.avail_out < PIECE && !add_piece(source, source->unpacked, PIECE - stream.avail_out)) {
                 (void)inflateEnd(&stream);
                 return false;
             }
-            stream.next_out = (Bytef *)source->text->bytes + source->text->size;
-            stream.avail_out = PIECE;
-            status = inflate(&stream, Z_NO_FLUSH);
-            source->text->size += PIECE - stream.avail_out;
             if (status == Z_BUF_ERROR && stream.avail_in == 0) {
                 status = Z_OK;
                 break;
@@ -127,14 +124,13 @@ static bool read_zstd(struct source *source)
         ZSTD_inBuffer in = {source->piece, source->size, 0};
         ZSTD_outBuffer out = {NULL, PIECE, PIECE};
         while (is_whole && (in.pos < in.size || (out.pos == out.size && left != 0))) {
-            if (!make_room(source, true)) {
+            out = (ZSTD_outBuffer){source->unpacked, PIECE, 0};
+            size_t before = in.pos;
+            left = ZSTD_decompressStream(stream, &out, &in);
+            if (out.pos > 0 && !add_piece(source, source->unpacked, out.pos)) {
                 (void)ZSTD_freeDStream(stream);
                 return false;
             }
-            out = (ZSTD_outBuffer){source->text->bytes + source->text->size, PIECE, 0};
-            size_t before = in.pos;
-            left = ZSTD_decompressStream(stream, &out, &in);
-            source->text->size += out.pos;
             is_whole = !ZSTD_isError(left);
             if (out.pos == 0 && in.pos == before) {
                 break;
@@ -146,9 +142,7 @@ static bool read_zstd(struct source *source)
            refuse(source->text, "a zstd file that is truncated or damaged", "an intact file");
 }
 
-/* --- encodings --- */
-
-static bool make_plain(struct check_file_text *text)
+static bool is_text(struct check_file_text *text)
 {
     static const struct {
         const char *magic;
@@ -158,20 +152,12 @@ static bool make_plain(struct check_file_text *text)
                   {"\xfd"
                    "7zXZ",
                    5, "an xz file"},
-                  {"PK\x03\x04", 4, "a zip archive"},
-                  {"\xff\xfe\0\0", 4, "UTF-32"},
-                  {"\0\0\xfe\xff", 4, "UTF-32"}};
+                  {"PK\x03\x04", 4, "a zip archive"}};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (text->size >= others[i].size && memcmp(text->bytes, others[i].magic, others[i].size) == 0) {
             return refuse(text, others[i].found,
-                          "text in UTF-8 or UTF-16, plain or compressed with gzip or zstd");
+                          SIM_TEXT_EXPECTED ", plain or compressed with gzip or zstd");
         }
-    }
-    if (sim_encoding_is_utf16(text->bytes, text->size)) {
-        char *utf8 = check_resize(NULL, text->size / 2, 3);
-        text->size = sim_encoding_from_utf16(utf8, text->bytes, text->size);
-        free(text->bytes);
-        text->bytes = utf8;
     }
     const char *zero = text->size > 0 ? memchr(text->bytes, '\0', text->size) : NULL;
     if (zero) {
@@ -179,9 +165,8 @@ static bool make_plain(struct check_file_text *text)
         for (const char *at = text->bytes; at < zero; at++) {
             text->line += *at == '\n';
         }
-        return refuse(text, "a NUL byte", "text in UTF-8 or UTF-16, plain or compressed with gzip or zstd");
+        return refuse(text, "a NUL byte", SIM_TEXT_EXPECTED ", plain or compressed with gzip or zstd");
     }
-    sim_encoding_fix_newlines(text->bytes, text->size);
     return true;
 }
 
@@ -190,6 +175,7 @@ bool check_unpack(const char *path, struct check_file_text *text)
     *text = (struct check_file_text){0};
     struct source *source = check_resize(NULL, 1, sizeof *source);
     *source = (struct source){.file = strcmp(path, "-") == 0 ? stdin : fopen(path, "rb"), .text = text};
+    source->decoded.allocator = &sim_memory;
     bool is_read = source->file != NULL;
     if (is_read) {
         (void)read_piece(source);
@@ -204,8 +190,13 @@ bool check_unpack(const char *path, struct check_file_text *text)
     if (source->file && source->file != stdin) {
         (void)fclose(source->file);
     }
+    is_read = is_read && add_piece(source, NULL, 0);
+    text->bytes = (char *)source->decoded.data;
+    text->size = source->decoded.size;
+    sim_decoder_release(&source->decoder);
     free(source);
-    is_read = is_read && make_plain(text) && check_sheet_unfold(text);
+
+    is_read = is_read && is_text(text) && check_sheet_unfold(text);
     if (!is_read) {
         free(text->bytes);
         text->bytes = NULL;

@@ -1,4 +1,4 @@
-/* Loads a history as UTF-8 text: decompresses gzip and zstd, decodes UTF-16, normalises line endings and
+/* Loads a history as UTF-8 text: decompresses gzip and zstd, decodes the text, and
  * converts CSV rows to maps. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_HISTORIES_UNPACK_H

@@ -2,7 +2,7 @@
 #include "sim/check/histories/value.h"
 
 #include "sim/check/table.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <stdlib.h>
 #include <string.h>

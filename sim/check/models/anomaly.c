@@ -7,8 +7,9 @@
  * copies what it shows of them, because it outlives the history. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/encoding.h"
+#include "sim/base/memory.h"
 #include "sim/check/models/inside.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -66,12 +67,6 @@ static void add(char *text, size_t capacity, const char *format, ...)
     va_start(arguments, format);
     extend(text, capacity, format, arguments);
     va_end(arguments);
-}
-
-static char *copy_of(const char *text)
-{
-    size_t size = strlen(text) + 1;
-    return memcpy(check_resize(NULL, size, 1), text, size);
 }
 
 struct check_phrase check_phrase(const char *format, ...)
@@ -193,15 +188,15 @@ void check_anomaly_add_link(struct check_analysis *analysis, enum check_anomaly_
     anomaly->parties[anomaly->party_count++] =
         (struct check_party){.slot = slot,
                              .id = txn->id,
-                             .client = copy_of(client_of(txns, txn).text),
-                             .member = copy_of(member_of(txns, txn).text),
-                             .steps = copy_of(steps),
+                             .client = sim_copy_text(client_of(txns, txn).text),
+                             .member = sim_copy_text(member_of(txns, txn).text),
+                             .steps = sim_copy_text(steps),
                              .outcome = txn->outcome,
                              .invoked_ns = txn->invoked_ns,
                              .completed_ns = txn->completed_ns,
                              .edge = edge,
-                             .label = copy_of(label),
-                             .reason = copy_of(reason)};
+                             .label = sim_copy_text(label),
+                             .reason = sim_copy_text(reason)};
 }
 
 void check_anomaly_add_party(struct check_analysis *analysis, enum check_anomaly_kind kind, uint32_t slot)
@@ -244,7 +239,7 @@ void check_anomaly_close_cycle(struct check_analysis *analysis, enum check_anoma
         add(message, sizeof message, "%s %s", i == 0 ? ":" : ";", anomaly->parties[i].reason);
     }
     anomaly->is_cycle = true;
-    anomaly->message = copy_of(message);
+    anomaly->message = sim_copy_text(message);
 }
 
 bool check_anomaly_count(struct check_analysis *analysis, enum check_anomaly_kind kind)
@@ -263,7 +258,7 @@ void check_anomaly_describe(struct check_analysis *analysis, enum check_anomaly_
     va_start(arguments, format);
     extend(message, sizeof message, format, arguments);
     va_end(arguments);
-    analysis->found[kind].message = copy_of(message);
+    analysis->found[kind].message = sim_copy_text(message);
     check_anomaly_add_party(analysis, kind, analysis->txns->steps[step].txn);
     check_anomaly_add_key(analysis, kind, step);
     if (other_step != CHECK_TXN_NONE) {

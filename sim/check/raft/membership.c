@@ -200,7 +200,7 @@ void check_membership_proposed(struct check *check, uint64_t now, const struct c
     struct wire_proposal proposal;
     struct base_arena arena;
     const struct wire_request *request = NULL;
-    base_arena_init(&arena, &check_memory);
+    base_arena_init(&arena, &sim_memory);
     (void)read_change(entry, &arena, &proposal, &request);
     struct wire_change single = {0};
     const struct wire_change *changes = NULL;
@@ -231,7 +231,7 @@ void check_membership_applied(struct check *check, uint64_t now, struct check_me
     struct wire_proposal proposal;
     struct base_arena arena;
     const struct wire_request *request = NULL;
-    base_arena_init(&arena, &check_memory);
+    base_arena_init(&arena, &sim_memory);
     if (!read_change(entry, &arena, &proposal, &request)) {
         base_arena_release(&arena);
         return;

@@ -47,7 +47,7 @@ struct sending {
 
 struct check_peers *check_peers_new(void)
 {
-    return base_zalloc(&check_memory, sizeof(struct check_peers));
+    return base_zalloc(&sim_memory, sizeof(struct check_peers));
 }
 
 void check_peers_free(struct check_peers *peers)

@@ -54,7 +54,7 @@ void check_store_reset(struct check_store *store)
 {
     drop_keys(store);
     check_table_reset(&store->table);
-    base_map_init(&store->map, &check_memory);
+    base_map_init(&store->map, &sim_memory);
     store->kept = 1;
     store->next = 1;
     store->revision = 1;

@@ -16,9 +16,9 @@ enum { VALUE_EXPECTED, VALUE_DEQUEUED };
 static struct check_workloads *workloads_of(struct check *check)
 {
     if (!check->workloads) {
-        check->workloads = base_zalloc(&check_memory, sizeof *check->workloads);
+        check->workloads = base_zalloc(&sim_memory, sizeof *check->workloads);
         check->workloads->check = check;
-        base_arena_init(&check->workloads->arena, &check_memory);
+        base_arena_init(&check->workloads->arena, &sim_memory);
     }
     return check->workloads;
 }

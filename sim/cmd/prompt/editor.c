@@ -4,7 +4,6 @@
 
 #include "sim/base/console.h"
 #include "sim/base/memory.h"
-#include "sim/campaign/memory.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -59,7 +58,7 @@ static void add_match(void *list, const char *name)
     if (is_match) {
         matches->names =
             (char **)sim_grow((void *)matches->names, &matches->capacity, matches->count + 1, sizeof(char *));
-        matches->names[matches->count++] = campaign_text_copy(name);
+        matches->names[matches->count++] = sim_copy_text(name);
     }
 }
 
@@ -124,7 +123,7 @@ static unsigned char complete(EditLine *line, int key)
     const LineInfo *info = el_line(line);
     char word[WORD_BYTES];
     const char *start = word_before(info->buffer, info->cursor, word);
-    char *before = campaign_alloc((size_t)(start - info->buffer) + 1);
+    char *before = sim_allocate((size_t)(start - info->buffer) + 1);
     memcpy(before, info->buffer, (size_t)(start - info->buffer));
 
     struct matches matches = {.start = word};
@@ -156,7 +155,7 @@ static locale_t enter_locale(const struct cmd_editor *editor)
 
 struct cmd_editor *cmd_editor_new(struct cmd_completer completer)
 {
-    struct cmd_editor *editor = campaign_alloc(sizeof *editor);
+    struct cmd_editor *editor = sim_allocate(sizeof *editor);
     editor->completer = completer;
     editor->out = fdopen(dup(STDOUT_FILENO), "w");
     editor->locale = newlocale(LC_CTYPE_MASK, "", (locale_t)0);

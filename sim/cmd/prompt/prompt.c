@@ -8,8 +8,8 @@
 #include "sim/base/budget.h"
 #include "sim/base/console.h"
 #include "sim/base/environment.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/failure_text.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/assembly.h"
 #include "sim/campaign/timeline/ring.h"
@@ -162,7 +162,7 @@ static bool is_command(const char *text)
 
 static void save(struct prompt *prompt, const char *argument)
 {
-    char *path = campaign_text_copy(argument);
+    char *path = sim_copy_text(argument);
     size_t length = strlen(path);
     bool is_quoted = length >= 2 && strchr("\"'", path[0]) && path[length - 1] == path[0];
     if (is_quoted) {
@@ -182,7 +182,7 @@ static void help(const char *argument)
 
     const char *words[WORDS_MAX + 1] = {NULL};
     struct cmd_line line = {.words = words};
-    char *text = campaign_text_copy(argument);
+    char *text = sim_copy_text(argument);
     char *rest = NULL;
     for (char *word = strtok_r(text, " \"'", &rest); word && line.word_count < WORDS_MAX;
          word = strtok_r(NULL, " \"'", &rest)) {
@@ -237,7 +237,7 @@ static void read_statement(struct prompt *prompt, uint64_t time_ns)
             puts(refusal_of(prompt, text));
             prompt->has_mistake |= prompt->run != NULL;
         } else {
-            prompt->pending = campaign_text_copy(text + (text[0] == '=')); /* As in Lua's own prompt. */
+            prompt->pending = sim_copy_text(text + (text[0] == '=')); /* As in Lua's own prompt. */
         }
         free(text);
     }
@@ -477,7 +477,7 @@ static int run_all(const struct cmd_plan *plan, struct prompt *prompt, struct sc
 int cmd_prompt(const struct cmd_plan *plan, const struct campaign_unit *unit,
                struct script_run_options options)
 {
-    struct prompt *prompt = campaign_alloc(sizeof *prompt);
+    struct prompt *prompt = sim_allocate(sizeof *prompt);
     struct script_file *fresh = NULL;
     prompt->transcript = (struct cmd_transcript){.plan = &plan->options, .is_fresh = !unit};
     if (unit) {

@@ -5,7 +5,6 @@
 #include "sim/base/affixes.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/script/file.h"
@@ -36,7 +35,7 @@ void cmd_transcript_add(struct cmd_transcript *transcript, const char *typed, co
     transcript->statements = sim_grow(transcript->statements, &transcript->capacity, transcript->count + 1,
                                       sizeof *transcript->statements);
     transcript->statements[transcript->count++] =
-        (struct cmd_statement){campaign_text_copy(typed), campaign_text_copy(source), has_failed};
+        (struct cmd_statement){sim_copy_text(typed), sim_copy_text(source), has_failed};
 }
 
 void cmd_transcript_drop_last(struct cmd_transcript *transcript)
@@ -237,7 +236,7 @@ static char *scenario_text(const struct cmd_transcript *transcript, const char *
 /* For free(); NULL if the folder does not exist. */
 static char *folder_of(const char *path)
 {
-    char *copy = campaign_text_copy(path);
+    char *copy = sim_copy_text(path);
     char *folder = realpath(dirname(copy), NULL);
     free(copy);
     return folder;
@@ -323,7 +322,7 @@ static bool write_file(struct cmd_transcript *transcript, const char *path, cons
 
     if (!is_own) {
         free(transcript->saved_path);
-        transcript->saved_path = campaign_text_copy(path);
+        transcript->saved_path = sim_copy_text(path);
     }
     return true;
 }

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/deployment/compose/inside.h"
 
-#include "sim/base/encoding.h"
+#include "sim/base/text_file.h"
 #include "sim/base/file_guard.h"
 
 #include <errno.h>
@@ -58,7 +58,7 @@ json_t *compose_string(struct compose_reader *reader, uint32_t line, const char 
     return compose_own(reader, string);
 }
 
-char *compose_read_bytes(struct compose_reader *reader, const char *path, size_t *size)
+char *compose_read_file(struct compose_reader *reader, const char *path)
 {
     struct stat facts;
     if (stat(path, &facts) != 0) {
@@ -72,31 +72,22 @@ char *compose_read_bytes(struct compose_reader *reader, const char *path, size_t
         reader->path = path;
         compose_fail(reader, 0, "expected a regular file of at most %d MiB", COMPOSE_FILE_BYTES_MAX >> 20);
     }
-    sim_guard_input(path);
-    char *text = compose_allocate(reader, (size_t)facts.st_size + 1);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t count = fd < 0 ? -1 : read(fd, text, (size_t)facts.st_size);
-    int code = errno;
-    if (fd >= 0) {
-        (void)close(fd);
-    }
-    errno = code;
-    *size = count < 0 ? 0 : (size_t)count;
-    return count < 0 ? NULL : text;
-}
-
-char *compose_read_file(struct compose_reader *reader, const char *path)
-{
-    size_t size = 0;
-    char *text = compose_read_bytes(reader, path, &size);
-    if (!text) {
+    if (access(path, R_OK) != 0) {
         return NULL;
     }
-    if (strlen(text) != size) {
+
+    const char *why = NULL;
+    char *text = sim_read_text(path, COMPOSE_FILE_BYTES_MAX, &why);
+    if (!text) {
         reader->path = path;
-        compose_fail(reader, 1, "found a zero byte, expected text in UTF-8");
+        compose_fail(reader, 0, "%s", why);
     }
-    return text + sim_encoding_mark_size(text, strlen(text));
+
+    /* compose_allocate may jump out, so Jansson holds the text meanwhile. */
+    json_t *held = json_string_nocheck(text);
+    free(text);
+    size_t size = json_string_length(compose_own(reader, held)) + 1;
+    return memcpy(compose_allocate(reader, size), json_string_value(held), size);
 }
 
 bool compose_is_below(const char *path, const char *folder)

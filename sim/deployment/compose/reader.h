@@ -107,9 +107,7 @@ char *compose_format(struct compose_reader *reader, const char *format, ...)
 /* Takes over a new value, and returns it. */
 json_t *compose_own(struct compose_reader *reader, json_t *value);
 json_t *compose_string(struct compose_reader *reader, uint32_t line, const char *text);
-/* A zero byte follows the bytes. Returns NULL, with errno, if the file cannot be opened. */
-char *compose_read_bytes(struct compose_reader *reader, const char *path, size_t *size);
-/* Without a byte order mark. Returns NULL, with errno, if the file cannot be opened. */
+/* Returns NULL, with errno, if the file cannot be opened. */
 char *compose_read_file(struct compose_reader *reader, const char *path);
 /* Makes a path of the host absolute and free of links. It need not exist, but must lie in an allowed folder. */
 const char *compose_host_path(struct compose_reader *reader, uint32_t line, const char *path);

@@ -5,35 +5,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/deployment/kubernetes/inside.h"
 
+#include "sim/base/base64.h"
 #include "sim/base/environment.h"
 
 enum { BASE64_COLUMNS = 76 }; /* The program base64 starts a new line there. */
 
-static const char alphabet[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-/* As Go does it: with padding, and with line breaks anywhere. Returns NULL for any other text. */
+/* Returns NULL if the text is no base64. */
 static json_t *decode(struct compose_reader *reader, const char *text)
 {
     char *bytes = compose_allocate(reader, strlen(text) + 1);
-    size_t size = 0;
-    size_t digit_count = 0;
-    size_t padding = 0;
-    uint32_t bits = 0;
-    for (const char *at = text; *(at += strspn(at, "\r\n")) != '\0'; at++) {
-        const char *digit = strchr(alphabet, *at);
-        if (*at == '=') {
-            padding++;
-            continue;
-        }
-        if (!digit || padding > 0) {
-            return NULL;
-        }
-        bits = bits << 6 | (uint32_t)(digit - alphabet);
-        if (digit_count++ % 4 != 0) {
-            bytes[size++] = (char)(bits >> (4 - digit_count % 4) % 4 * 2 & UINT8_MAX);
-        }
-    }
-    if (padding > 2 || (digit_count + padding) % 4 != 0) {
+    size_t size = sim_base64_decode(base_bytes_of(text), (uint8_t *)bytes);
+    if (size == SIZE_MAX) {
         return NULL;
     }
     return compose_own(reader, json_stringn_nocheck(bytes, size));
@@ -42,12 +24,9 @@ static json_t *decode(struct compose_reader *reader, const char *text)
 /* Without padding, which depends on what follows the value. */
 static const char *encode(struct compose_reader *reader, const char *bytes, size_t size)
 {
-    char *text = compose_allocate(reader, size / 3 * 4 + 4);
-    for (size_t bit = 0; bit < 8 * size; bit += 6) {
-        size_t at = bit / 8;
-        uint32_t pair = (uint32_t)(uint8_t)bytes[at] << 8 | (at + 1 < size ? (uint8_t)bytes[at + 1] : 0U);
-        text[bit / 6] = alphabet[pair >> (10 - bit % 8) & 63];
-    }
+    char *text = compose_allocate(reader, SIM_BASE64_SIZE(size) + 1);
+    sim_base64_encode((struct base_bytes){(const uint8_t *)bytes, size}, text);
+    text[strcspn(text, "=")] = '\0';
     return text;
 }
 

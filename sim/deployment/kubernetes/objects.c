@@ -57,19 +57,18 @@ static void refuse_template(struct compose_reader *reader, const char *text, uin
     }
 }
 
-/* Returns NULL after an error. `text` receives the file's bytes. */
+/* Returns NULL after an error. `text` receives the file's text. */
 static const struct yaml_node *parse_file(struct compose_reader *reader, const char *path, const char **text)
 {
     uint32_t start = compose_add_source(reader, 0, (struct compose_source){.path = path})
                      << COMPOSE_LINE_BITS;
-    size_t size = 0;
-    *text = compose_read_bytes(reader, path, &size);
+    *text = compose_read_file(reader, path);
     if (!*text) {
         compose_fail(reader, start, "%s", strerror(errno));
     }
     jmp_buf outer;
     memcpy(outer, reader->failure, sizeof outer);
-    const struct yaml_node *documents = try_parsing(reader, *text, size, start + 1);
+    const struct yaml_node *documents = try_parsing(reader, *text, strlen(*text), start + 1);
     memcpy(reader->failure, outer, sizeof outer);
     if (!documents) {
         refuse_template(reader, *text, start + 1);

@@ -12,7 +12,7 @@
 #include "sim/base/environment.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/server/peers/formats.h"
 #include "sim/server/protocols/buffer.h"
 
@@ -52,7 +52,7 @@ struct driver_recording {
 struct driver_recording *driver_recording_new(uint32_t member_count, const char *quorums)
 {
     struct driver_recording *recording = sim_allocate(sizeof *recording);
-    base_arena_init(&recording->arena, &server_memory);
+    base_arena_init(&recording->arena, &sim_memory);
     recording->member_count = member_count;
 
     char error[CHECK_QUORUMS_MESSAGE_MAX];
@@ -188,7 +188,7 @@ static void see_arrival(void *context, const void *note)
 static bool decode(const struct driver_recording *recording, struct server_text_style style,
                    struct learn_evidence *evidence)
 {
-    struct decoding decoding = {.evidence = evidence, .bytes = {.allocator = &server_memory}};
+    struct decoding decoding = {.evidence = evidence, .bytes = {.allocator = &sim_memory}};
     const struct server_traffic_listener listener = {&decoding, sizeof(struct learn_sample *), see_sent,
                                                      see_arrival, NULL};
     struct server_traffic *traffic = server_traffic_new(style, &listener);
@@ -447,7 +447,7 @@ static bool try_carrier(struct learn_evidence *evidence, const struct carrier *c
 static bool try_style(struct learn_evidence *evidence, struct driver_dialect *dialect)
 {
     struct carriers *carriers = sim_allocate(sizeof *carriers);
-    base_buffer_init(&carriers->bytes, &server_memory);
+    base_buffer_init(&carriers->bytes, &sim_memory);
     for (uint32_t slot = 0; slot < evidence->sample_count; slot++) {
         const struct learn_sample *sample = evidence->samples[slot];
         const struct server_decoded *decoded = &sample->message.decoded;
@@ -510,7 +510,7 @@ static struct driver_dialect *try_styles(const struct driver_recording *recordin
                                       .value_count = recording->value_count,
                                       .member_count = recording->member_count,
                                       .quorums = recording->quorums};
-    base_arena_init(&evidence.arena, &server_memory);
+    base_arena_init(&evidence.arena, &sim_memory);
     (void)learn_decline(&evidence, LEARN_DECODING, false, "the members' messages are in no known format");
 
     bool is_learned = false;

@@ -88,7 +88,7 @@ static bool fill_table(struct table *table, uint64_t kind)
 {
     const struct learn_evidence *evidence = table->evidence;
     bool *is_value_seen = sim_allocate(evidence->value_count + 1);
-    struct base_buffer bytes = {.allocator = &server_memory};
+    struct base_buffer bytes = {.allocator = &sim_memory};
     bool fits = true;
     for (uint32_t slot = 0; fits && slot < evidence->sample_count && table->item_count < ENTRIES_MAX;
          slot++) {

@@ -257,7 +257,7 @@ static struct driver_observer *new_observer(struct driver_run *run)
                                                              see_arrival, see_close});
     observer->reader = driver_reader_new(dialect);
     observer->calls = driver_calls_new(dialect->has_plain_values);
-    base_buffer_init(&observer->content, &server_memory);
+    base_buffer_init(&observer->content, &sim_memory);
     check_set_cause_finder(run->world->check, (struct check_cause_finder){driver_raft_diagnose, observer});
     return observer;
 }

@@ -50,9 +50,9 @@ struct driver_writes *driver_writes_new(bool has_plain_values)
 {
     struct driver_writes *writes = sim_allocate(sizeof *writes);
     writes->has_plain_values = has_plain_values;
-    base_arena_init(&writes->arena, &server_memory);
-    base_map_init(&writes->by_operands, &server_memory);
-    base_map_init(&writes->entries, &server_memory);
+    base_arena_init(&writes->arena, &sim_memory);
+    base_map_init(&writes->by_operands, &sim_memory);
+    base_map_init(&writes->entries, &sim_memory);
     return writes;
 }
 

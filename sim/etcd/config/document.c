@@ -348,7 +348,7 @@ static void write_node(struct base_buffer *out, json_t *node, uint32_t depth)
 
 char *etcd_document_write(json_t *document)
 {
-    struct base_buffer out = {.allocator = &server_memory};
+    struct base_buffer out = {.allocator = &sim_memory};
     write_node(&out, document, 0);
     put(&out, "\n");
     base_put_u8(&out, '\0');

@@ -4,7 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/etcd/config/file.h"
 
-#include "sim/base/encoding.h"
+#include "sim/base/text_file.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
 #include "sim/server/machine/arguments.h"
@@ -360,7 +360,6 @@ static bool parse_command(struct etcd_file *file, struct cursor cursor)
 bool etcd_file_parse(struct etcd_file *file, const char *text)
 {
     char name[ETCD_NAME_MAX + 1];
-    text += sim_encoding_mark_size(text, strlen(text));
     struct cursor first = {text, 1};
     skip_comments(&first);
     struct cursor ahead = first;
@@ -396,37 +395,11 @@ static char *read_text(struct etcd_file *file, const char *path, int bytes_max)
         (void)etcd_file_fail(file, 0, "expected a regular file of at most %d KiB", bytes_max >> 10);
         return NULL;
     }
-    FILE *in = fopen(path, "rb");
-    if (!in) {
-        (void)etcd_file_fail(file, 0, "%s", strerror(errno));
-        return NULL;
-    }
-    sim_guard_input(path);
-    char *text = sim_allocate((size_t)bytes_max + 1);
-    size_t size = fread(text, 1, (size_t)bytes_max, in);
-    if (sim_encoding_is_utf16(text, size)) { /* As PowerShell saves a file. */
-        char *converted = sim_allocate(size / 2 * 3 + 1);
-        size = sim_encoding_from_utf16(converted, text, size);
-        free(text);
-        text = converted;
-    }
 
-    bool is_good = true;
-    if (ferror(in)) {
-        is_good = etcd_file_fail(file, 0, "%s", strerror(errno));
-    } else if (strlen(text) != size) {
-        is_good = etcd_file_fail(file, 1, "found a zero byte; save the file as UTF-8");
-    }
-    (void)fclose(in);
-    if (!is_good) {
-        free(text);
-        return NULL;
-    }
-
-    for (char *at = text; (at = strchr(at, '\r')); at++) { /* Some editors end a line with CR alone. */
-        if (at[1] != '\n') {
-            *at = '\n';
-        }
+    const char *why = NULL;
+    char *text = sim_read_text(path, (size_t)bytes_max, &why);
+    if (!text) {
+        (void)etcd_file_fail(file, 0, "%s", why);
     }
     return text;
 }
@@ -437,7 +410,7 @@ bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *
     if (!text) {
         return false;
     }
-    struct cursor first = {text + sim_encoding_mark_size(text, strlen(text)), 1};
+    struct cursor first = {text, 1};
     skip_comments(&first);
     bool is_good = parse_environment(file, first, values);
     free(text);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/base64.h"
 #include "sim/guest/process/json.h"
 
 #include <string.h>
@@ -199,61 +200,24 @@ void guest_json_print(const struct guest_json *value, char *out, size_t size)
     out[used] = '\0';
 }
 
-static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
 void guest_json_put_base64(struct base_buffer *out, const void *bytes, size_t size)
 {
-    const uint8_t *in = bytes;
-    uint8_t *to = base_buffer_extend(out, (size + 2) / 3 * 4 + 2);
-    *to++ = '"';
-    for (size_t at = 0; at < size; at += 3) {
-        uint32_t left = size - at < 3 ? (uint32_t)(size - at) : 3;
-        uint32_t word = (uint32_t)in[at] << 16 | (left > 1 ? (uint32_t)in[at + 1] << 8 : 0) |
-                        (left > 2 ? (uint32_t)in[at + 2] : 0);
-        for (uint32_t i = 0; i < 4; i++) {
-            *to++ = i <= left ? (uint8_t)digits[word >> (18 - 6 * i) & 63] : '=';
-        }
-    }
-    *to = '"';
-}
-
-/* Returns 64 for an invalid digit. */
-static uint32_t digit_of(char letter)
-{
-    if (letter >= 'A' && letter <= 'Z') {
-        return (uint32_t)(letter - 'A');
-    }
-    if (letter >= 'a' && letter <= 'z') {
-        return (uint32_t)(letter - 'a' + 26);
-    }
-    if (letter >= '0' && letter <= '9') {
-        return (uint32_t)(letter - '0' + 52);
-    }
-    return letter == '+' ? 62 : letter == '/' ? 63 : 64;
+    base_put_u8(out, '"');
+    sim_base64_encode((struct base_bytes){bytes, size}, (char *)base_buffer_extend(out, SIM_BASE64_SIZE(size)));
+    base_put_u8(out, '"');
 }
 
 bool guest_json_get_base64(const struct guest_json *value, struct base_buffer *out)
 {
-    if (value->type != GUEST_JSON_STRING || (value->size - 2) % 4 != 0) {
+    if (value->type != GUEST_JSON_STRING) {
         return false;
     }
-    const char *text = value->text + 1;
-    size_t size = value->size - 2;
-    for (size_t at = 0; at < size; at += 4) {
-        uint32_t word = 0;
-        uint32_t padding = 0;
-        for (uint32_t i = 0; i < 4; i++) {
-            uint32_t digit = digit_of(text[at + i]);
-            bool may_end = at + 4 == size && i >= 2;
-            if (digit == 64 && !(text[at + i] == '=' && may_end)) {
-                return false;
-            }
-            padding += digit == 64;
-            word = word << 6 | (digit & 63);
-        }
-        for (uint32_t i = 0; i < 3 - padding; i++) {
-            base_put_u8(out, (uint8_t)(word >> (16 - 8 * i)));
-        }
+    const struct base_bytes text = {(const uint8_t *)value->text + 1, value->size - 2};
+    size_t size = sim_base64_decode(text, base_buffer_extend(out, text.size));
+    out->size -= text.size;
+    if (size == SIZE_MAX) {
+        return false;
     }
+    out->size += size;
     return true;
 }

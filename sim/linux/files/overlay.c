@@ -9,7 +9,7 @@
  * file. A folder with entries is never copied, so renaming one gives EXDEV. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/host_uses.h"
-#include "sim/linux/allocator.h"
+#include "sim/base/memory.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
@@ -23,7 +23,7 @@ struct change {
 
 void linux_overlay_init(struct linux_container_files *container)
 {
-    base_map_init(&container->changes, &linux_allocator);
+    base_map_init(&container->changes, &sim_memory);
 }
 
 void linux_overlay_free(struct linux_container_files *container)

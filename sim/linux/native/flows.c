@@ -8,7 +8,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/linux/native/state.h"
 
-#include "sim/linux/allocator.h"
+#include "sim/base/memory.h"
 
 #include <arpa/inet.h>
 #include <netinet/ip.h>
@@ -144,7 +144,7 @@ static struct flow_end *open_flow(struct native_machine *machine, struct native_
 
 void native_flows_init(struct linux_native_run *run)
 {
-    base_map_init(&run->flows, &linux_allocator);
+    base_map_init(&run->flows, &sim_memory);
 }
 
 void native_flows_release(struct linux_native_run *run)

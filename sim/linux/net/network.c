@@ -6,7 +6,7 @@
  * A packet to the machine itself meets no fault, but is queued, and delivered after the current call. Sending thus
  * never enters a protocol again while it is changing a socket. A machine without power neither sends nor receives. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/linux/allocator.h"
+#include "sim/base/memory.h"
 #include "sim/linux/files/container.h"
 #include "sim/linux/kernel.h"
 
@@ -19,8 +19,8 @@ enum { FLAG_MASK = 0xff, HAS_IPV6 = 0x100, HOPS_SHIFT = 16, CLASS_SHIFT = 24, QU
 
 void linux_network_init(struct linux_network *network)
 {
-    base_map_init(&network->streams, &linux_allocator);
-    base_buffer_init(&network->packet, &linux_allocator);
+    base_map_init(&network->streams, &sim_memory);
+    base_buffer_init(&network->packet, &sim_memory);
     TAILQ_INIT(&network->connections);
     network->timer_ns = LINUX_NEVER;
 }

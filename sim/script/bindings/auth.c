@@ -56,7 +56,7 @@ static int invoke(lua_State *lua, enum wire_auth action, const char *method, con
                      written);
     }
     /* The call yields, so Lua has to own the arguments. */
-    struct base_buffer arguments = {.allocator = &script_memory};
+    struct base_buffer arguments = {.allocator = &sim_memory};
     struct wire_request request = wire_auth_request(&change, &arguments);
     request.operation.arguments.data =
         (const uint8_t *)lua_pushlstring(lua, (const char *)arguments.data, arguments.size);

@@ -18,7 +18,7 @@ void script_wait_answer(struct script_wait *wait, const struct base_bytes *texts
     const struct wire_message result = {.kind = WIRE_RESPONSE,
                                         .response = {.keys = texts, .key_count = count}};
     wait->answer_bytes = wire_flat_size(&result);
-    wait->answer = wire_flatten(&result, base_alloc(&script_memory, wait->answer_bytes));
+    wait->answer = wire_flatten(&result, base_alloc(&sim_memory, wait->answer_bytes));
     script_wait_wake(script_state_of(wait->task->thread)->run, wait);
 }
 

@@ -54,7 +54,7 @@ static int push_result(lua_State *lua, const char *call, int error, struct base_
 int script_read_file(lua_State *lua, sim_machine_number machine, const char *call)
 {
     const char *path = check_path(lua, call);
-    struct base_buffer bytes = {.allocator = &script_memory};
+    struct base_buffer bytes = {.allocator = &sim_memory};
     int error = script_target(lua)->read_file(script_run_check(lua, call)->world, machine, path, &bytes);
     return push_result(lua, call, error, &bytes);
 }
@@ -62,7 +62,7 @@ int script_read_file(lua_State *lua, sim_machine_number machine, const char *cal
 int script_list_files(lua_State *lua, sim_machine_number machine, const char *call)
 {
     const char *path = check_path(lua, call);
-    struct base_buffer names = {.allocator = &script_memory};
+    struct base_buffer names = {.allocator = &sim_memory};
     int error = script_target(lua)->list_files(script_run_check(lua, call)->world, machine, path, &names);
     if (push_result(lua, call, error, &names) != 1) {
         return 2;
@@ -86,7 +86,7 @@ int script_stat_file(lua_State *lua, sim_machine_number machine, const char *cal
     int error =
         script_target(lua)->stat_file(script_run_check(lua, call)->world, machine, path, &size, &inode);
     if (error != 0) {
-        return push_result(lua, call, error, &(struct base_buffer){.allocator = &script_memory});
+        return push_result(lua, call, error, &(struct base_buffer){.allocator = &sim_memory});
     }
 
     lua_newtable(lua);

@@ -1,5 +1,6 @@
 /* The globals of a scenario, but for those that judge and those that draw. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/metric_options.h"
@@ -104,22 +105,16 @@ static int call_spawn(lua_State *lua)
     return 1;
 }
 
-static char *copy_name(const char *name)
-{
-    size_t size = strlen(name) + 1;
-    return memcpy(base_alloc(&script_memory, size), name, size);
-}
-
 void script_metric_add(struct script_run *run, const char *name, double value)
 {
     if (run->metric_count == run->metric_capacity) {
         uint32_t capacity = run->metric_capacity == 0 ? 8 : run->metric_capacity * 2;
-        run->metrics = base_resize(&script_memory, run->metrics, run->metric_capacity * sizeof *run->metrics,
+        run->metrics = base_resize(&sim_memory, run->metrics, run->metric_capacity * sizeof *run->metrics,
                                    capacity * sizeof *run->metrics);
         run->metric_capacity = capacity;
     }
     run->metrics[run->metric_count++] =
-        (struct script_metric){.name = copy_name(name), .value = value, .time_ns = sim_world_now(run->world)};
+        (struct script_metric){.name = sim_copy_text(name), .value = value, .time_ns = sim_world_now(run->world)};
 }
 
 static int call_record(lua_State *lua)
@@ -163,12 +158,12 @@ static int call_sometimes(lua_State *lua)
     if (run->sometimes_count == run->sometimes_capacity) {
         uint32_t capacity = run->sometimes_capacity == 0 ? 8 : run->sometimes_capacity * 2;
         run->sometimes =
-            base_resize(&script_memory, run->sometimes, run->sometimes_capacity * sizeof *run->sometimes,
+            base_resize(&sim_memory, run->sometimes, run->sometimes_capacity * sizeof *run->sometimes,
                         capacity * sizeof *run->sometimes);
         run->sometimes_capacity = capacity;
     }
     run->sometimes[run->sometimes_count++] =
-        (struct script_sometimes){.name = copy_name(name),
+        (struct script_sometimes){.name = sim_copy_text(name),
                                   .was_true = is_true,
                                   .time_ns = is_true ? 0 : sim_world_now(run->world)};
     return 0;

@@ -3,6 +3,7 @@
 #include "sim/script/bindings/server_boot.h"
 
 #include "sim/script/bindings/application.h"
+#include "sim/script/bindings/base64.h"
 #include "sim/script/bindings/reconfigure.h"
 #include "sim/script/modules.h"
 #include "sim/script/needs.h"
@@ -72,6 +73,8 @@ void script_server_boot_open(lua_State *lua, int cluster_methods)
     lua_setfield(lua, -2, "cluster");
     lua_pushvalue(lua, cluster_methods);
     lua_setfield(lua, -2, "cluster_methods");
+    lua_pushcfunction(lua, script_base64_encode);
+    lua_setfield(lua, -2, "base64");
     script_module_open(lua, "bootstrap");
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &steps_key);
 }

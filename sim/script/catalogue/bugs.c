@@ -6,27 +6,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-static char *copy(const char *text)
-{
-    return memcpy(sim_allocate(strlen(text) + 1), text, strlen(text) + 1);
-}
-
 struct script_listed_bug *script_bugs_add(struct script_bugs *bugs, const char *id, const char *title,
                                           const char *fix, const char *link)
 {
     bugs->items = sim_resize(bugs->items, (bugs->count + 1) * sizeof *bugs->items);
     struct script_listed_bug *bug = &bugs->items[bugs->count++];
-    *bug = (struct script_listed_bug){.id = copy(id),
-                                      .title = copy(title),
-                                      .fix = copy(fix),
-                                      .link = copy(link)};
+    *bug = (struct script_listed_bug){.id = sim_copy_text(id),
+                                      .title = sim_copy_text(title),
+                                      .fix = sim_copy_text(fix),
+                                      .link = sim_copy_text(link)};
     return bug;
 }
 
 void script_bug_add_claim(struct script_listed_bug *bug, const char *claim)
 {
     bug->claims = sim_resize(bug->claims, (bug->claim_count + 1) * sizeof *bug->claims);
-    bug->claims[bug->claim_count++] = copy(claim);
+    bug->claims[bug->claim_count++] = sim_copy_text(claim);
 }
 
 const struct script_listed_bug *script_bugs_next(const struct script_bugs *bugs, const char *claim,

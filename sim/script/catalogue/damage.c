@@ -4,7 +4,7 @@
 
 #include "core/kv/store.h"
 #include "sim/base/memory.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/world/options.h"
 
 #include <assert.h>

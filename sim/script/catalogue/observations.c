@@ -278,12 +278,12 @@ static void take_stack(void *context, const char *functions)
 
 struct script_evidence *script_evidence_new(bool is_native)
 {
-    struct script_evidence *evidence = base_zalloc(&script_memory, sizeof *evidence);
+    struct script_evidence *evidence = base_zalloc(&sim_memory, sizeof *evidence);
     evidence->sink = (struct sim_sink){.context = evidence, .event = take};
     evidence->fact_sink = (struct sim_fact_sink){evidence, take_lost_name, take_applied, take_stack};
     evidence->end = &evidence->first;
     evidence->fact_end = &evidence->first_fact;
-    base_arena_init(&evidence->arena, &script_memory);
+    base_arena_init(&evidence->arena, &sim_memory);
     evidence->is_native = is_native;
     return evidence;
 }
@@ -322,7 +322,7 @@ void script_evidence_free(struct script_evidence *evidence)
         }
     }
     base_arena_release(&evidence->arena);
-    base_free(&script_memory, evidence, sizeof *evidence);
+    base_free(&sim_memory, evidence, sizeof *evidence);
 }
 
 static void set_operations(lua_State *lua, const struct operation *operation)

@@ -97,7 +97,7 @@ static const struct script_source *read_page(lua_State *lua, const struct script
     lua_pop(lua, 1);
 
     lua_newtable(lua);
-    (void)lua_pushlstring(lua, (const char *)page->text.data, page->text.size);
+    (void)script_push_table_text(lua, path, page);
     lua_setfield(lua, -2, "text");
     (void)lua_pushstring(lua, name_of(page->path));
     lua_setfield(lua, -2, "file");

@@ -155,8 +155,6 @@ local function check_page(page)
   end
 end
 
--- PowerShell saves UTF-16, and the names and numbers are ASCII.
-text = text:gsub("^\xef\xbb\xbf", ""):gsub("^[\xfe\xff][\xfe\xff]", ""):gsub("\0", ""):gsub("\r\n?", "\n")
 for line in text:gmatch "([^\n]*)\n?" do
   number = number + 1
   local name, rest = line:match "^%s*([%w_]+)(.*)"

@@ -1,6 +1,5 @@
 /* Reads a published curve from two CSV columns: { file = "wan.csv", x = "f0", y = "q" }. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/encoding.h"
 #include "sim/script/experiment/csv.h"
 #include "sim/script/scenario.h"
 
@@ -118,20 +117,10 @@ static char *load_text(lua_State *lua, const struct script_path *path, const cha
     }
     table->is_curve = true;
 
-    const char *text = (const char *)table->text.data;
-    size_t size = table->text.size;
-    bool is_utf16 = sim_encoding_is_utf16(text, size);
-    char *copy = lua_newuserdatauv(lua, (is_utf16 ? size / 2 * 3 : size) + 1, 0);
-    if (is_utf16) {
-        size = sim_encoding_from_utf16(copy, text, size);
-    } else if (size > 0) {
-        memcpy(copy, text, size);
-    }
-    if (memchr(copy, '\0', size)) {
-        script_path_error(lua, path, "%.300s: found a zero byte, expected CSV in UTF-8 or UTF-16", file);
-    }
-    sim_encoding_fix_newlines(copy, size);
-    copy[size] = '\0';
+    const char *text = script_push_table_text(lua, path, table);
+    size_t size = strlen(text) + 1;
+    char *copy = memcpy(lua_newuserdatauv(lua, size, 0), text, size);
+    lua_remove(lua, -2);
     return copy;
 }
 

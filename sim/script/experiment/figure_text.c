@@ -80,7 +80,7 @@ static size_t skip_figure(struct script_scanner *scanner)
 
 uint64_t script_hash_without_figures(uint64_t hash, struct base_bytes text)
 {
-    uint8_t *kept = base_zalloc(&script_memory, text.size + 1);
+    uint8_t *kept = base_zalloc(&sim_memory, text.size + 1);
     size_t kept_size = 0;
     size_t copied = 0; /* The text before this offset is kept or left out already. */
 
@@ -113,6 +113,6 @@ uint64_t script_hash_without_figures(uint64_t hash, struct base_bytes text)
     }
 
     hash = base_hash_bytes(hash, (struct base_bytes){kept, kept_size});
-    base_free(&script_memory, kept, text.size + 1);
+    base_free(&sim_memory, kept, text.size + 1);
     return hash;
 }

@@ -3,7 +3,7 @@
 
 #include "sim/check/finding/others.h"
 #include "sim/check/signature.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/lock_check/lock_check.h"
 

@@ -274,7 +274,7 @@ void script_typed_compile(lua_State *lua, struct script_source *source, const ch
     }
 
     struct base_buffer chunk;
-    base_buffer_init(&chunk, &script_memory);
+    base_buffer_init(&chunk, &sim_memory);
     make_chunk(lua, tree, from, out, &chunk);
     script_tree_adopt_functions(tree, source->tree);
     source->tree = tree;

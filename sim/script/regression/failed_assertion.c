@@ -3,7 +3,7 @@
 
 #include "sim/base/affixes.h"
 #include "sim/base/text.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/strict/calls.h"
 #include "sim/script/strict/handlers.h"

@@ -188,7 +188,7 @@ void script_outcome_fill(const struct script_run *run, const struct script_stop 
     const struct check_limit *limits = check_limits(check, &out->limit_count);
     if (out->limit_count > 0) {
         size_t size = out->limit_count * sizeof *limits;
-        out->limits = memcpy(base_alloc(&script_memory, size), limits, size);
+        out->limits = memcpy(base_alloc(&sim_memory, size), limits, size);
     }
     sim_recorder_digest(sim_world_recorder(world), out->digest);
     out->events = sim_world_events(world);
@@ -199,7 +199,7 @@ void script_outcome_fill(const struct script_run *run, const struct script_stop 
     }
     out->armed[CHECK_EXPECT] = run->expects;
     out->lease_margin_ns = check_lease_margin(check);
-    out->coverage = base_alloc(&script_memory, sizeof *out->coverage);
+    out->coverage = base_alloc(&sim_memory, sizeof *out->coverage);
     *out->coverage = *sim_world_coverage(world);
 }
 

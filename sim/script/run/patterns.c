@@ -4,7 +4,7 @@
 
 #include "sim/base/environment.h"
 #include "sim/base/text.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/script/regression/failed_assertion.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/run.h"

@@ -82,7 +82,7 @@ void script_run_planted(script_runner *run, const struct script_file *file, uint
 {
     uint32_t kinds = script_file_target(file)->plants;
     struct script_run_options planted = *options;
-    planted.plant = plant_new(kinds, &script_memory);
+    planted.plant = plant_new(kinds, &sim_memory);
     struct script_run_options unobserved = planted;
     unobserved.sink = NULL;
     unobserved.tape = NULL;

@@ -55,7 +55,7 @@ static void add_warning(struct script_outcome *out, const struct check_finding *
     (void)snprintf(note.text, sizeof note.text,
                    POSIX_NOTE_START " (--param " SCRIPT_STRICT_NAMES "=true): %.200s", signature);
     size_t size = out->limit_count * sizeof note;
-    out->limits = base_resize(&script_memory, out->limits, size, size + sizeof note);
+    out->limits = base_resize(&sim_memory, out->limits, size, size + sizeof note);
     out->limits[out->limit_count++] = note;
 }
 
@@ -63,7 +63,7 @@ static void repeat(script_runner *run, const struct script_file *file, uint32_t 
                    const struct script_run_options *options, uint64_t seed, struct script_worlds **worlds,
                    struct script_outcome *out)
 {
-    struct script_param *params = base_alloc(&script_memory, (options->param_count + 1) * sizeof *params);
+    struct script_param *params = base_alloc(&sim_memory, (options->param_count + 1) * sizeof *params);
     for (uint32_t i = 0; i < options->param_count; i++) {
         params[i] = options->params[i];
     }

@@ -198,8 +198,8 @@ static int set_up(lua_State *lua)
 
 static struct script_worlds *worlds_new(void)
 {
-    struct script_worlds *worlds = base_zalloc(&script_memory, sizeof *worlds);
-    base_arena_init(&worlds->arena, &script_memory);
+    struct script_worlds *worlds = base_zalloc(&sim_memory, sizeof *worlds);
+    base_arena_init(&worlds->arena, &sim_memory);
     return worlds;
 }
 
@@ -556,6 +556,6 @@ void script_worlds_free(struct script_worlds *worlds)
             sim_world_free(worlds->world);
         }
         base_arena_release(&worlds->arena);
-        base_free(&script_memory, worlds, sizeof *worlds);
+        base_free(&sim_memory, worlds, sizeof *worlds);
     }
 }

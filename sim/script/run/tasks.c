@@ -186,7 +186,7 @@ void script_tasks_note_return(struct script_run *run)
 
 static void drop_answer(struct script_wait *wait)
 {
-    base_free(&script_memory, wait->answer, wait->answer_bytes);
+    base_free(&sim_memory, wait->answer, wait->answer_bytes);
     wait->answer = NULL;
 }
 
@@ -256,7 +256,7 @@ static void on_answer(void *context, const struct wire_response *response, bool 
     struct wire_message message = {.kind = WIRE_RESPONSE, .response = *response};
     wait->is_unknown = is_unknown;
     wait->answer_bytes = wire_flat_size(&message);
-    wait->answer = wire_flatten(&message, base_alloc(&script_memory, wait->answer_bytes));
+    wait->answer = wire_flatten(&message, base_alloc(&sim_memory, wait->answer_bytes));
     script_wait_wake(script_state_of(wait->task->thread)->run, wait);
 }
 

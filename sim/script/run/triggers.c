@@ -2,7 +2,7 @@
 #include "sim/script/run/triggers.h"
 
 #include "sim/base/text.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/script/lock_check/lock_check.h"
 #include "sim/script/run/inputs.h"
 #include "sim/world/ending/evidence/intent.h"

@@ -111,10 +111,10 @@ static void count_named_checkers(const struct script_run *run)
 
 static bool has_record_call(const struct script_run *run, const char *metric)
 {
-    struct script_recorded_names *names = base_zalloc(&script_memory, sizeof *names);
+    struct script_recorded_names *names = base_zalloc(&sim_memory, sizeof *names);
     script_recorded_names_read(run->state->sources, names);
     bool has_call = script_recorded_names_have(names, metric);
-    base_free(&script_memory, names, sizeof *names);
+    base_free(&sim_memory, names, sizeof *names);
     return has_call;
 }
 

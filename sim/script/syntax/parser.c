@@ -667,13 +667,13 @@ static struct script_tree *parse(struct base_bytes text, size_t start, size_t st
 
     struct script_tree *tree = sim_allocate(sizeof *tree);
     *tree = (struct script_tree){.text = text};
-    base_arena_init(&tree->arena, &script_memory);
+    base_arena_init(&tree->arena, &sim_memory);
 
     struct parser parser = {.tree = tree,
                             .scanner = {.text = {text.data, stop}, .at = start, .line = line},
                             .token = {.start = start, .end = start, .line = line},
                             .globals_end = &tree->globals};
-    base_map_init(&parser.globals, &script_memory);
+    base_map_init(&parser.globals, &sim_memory);
     advance(&parser);
     tree->root = is_expression ? read_expression(&parser, 0) : read_statements(&parser);
     base_map_release(&parser.globals);

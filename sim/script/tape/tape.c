@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/tape/tape.h"
 
+#include "sim/base/memory.h"
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/bindings/client.h"
 #include "sim/script/dist.h"
@@ -24,7 +25,7 @@ static const char option_key;
 
 void script_tape_init(struct script_tape *tape)
 {
-    *tape = (struct script_tape){.events.allocator = &script_memory};
+    *tape = (struct script_tape){.events.allocator = &sim_memory};
     for (size_t i = 0; i < SCRIPT_TAPE_OPTIONS; i++) {
         tape->options[i].name = option_names[i];
     }
@@ -43,12 +44,6 @@ void script_tape_release(struct script_tape *tape)
     free(tape->acts);
     base_buffer_release(&tape->events);
     script_tape_init(tape);
-}
-
-static char *copy_text(const char *text)
-{
-    size_t size = strlen(text) + 1;
-    return memcpy(base_alloc(&script_memory, size), text, size);
 }
 
 static struct script_tape *tape_of(lua_State *lua)
@@ -91,7 +86,7 @@ static struct script_act *add_act(struct script_tape *tape)
 {
     if (tape->act_count == tape->act_capacity) {
         uint32_t capacity = tape->act_capacity == 0 ? 256 : tape->act_capacity * 2;
-        tape->acts = base_resize(&script_memory, tape->acts, tape->act_capacity * sizeof tape->acts[0],
+        tape->acts = base_resize(&sim_memory, tape->acts, tape->act_capacity * sizeof tape->acts[0],
                                  capacity * sizeof tape->acts[0]);
         tape->act_capacity = capacity;
     }
@@ -112,7 +107,7 @@ static int take_act(lua_State *lua)
     uint64_t time_ns = has_point ? 0 : stamp(tape, run);
     struct script_act *act = add_act(tape);
     act->time_ns = time_ns;
-    act->text = copy_text(luaL_checkstring(lua, 1));
+    act->text = sim_copy_text(luaL_checkstring(lua, 1));
     act->waits = strcmp(mode, "call") == 0;
     act->task = run->current ? run->current->number : 0;
     act->is_polled = lua_toboolean(lua, 4) != 0;
@@ -123,7 +118,7 @@ static int take_act(lua_State *lua)
         (void)lua_rawgeti(lua, 3, 1);
         const struct script_act *mark = &tape->acts[lua_tointeger(lua, -1)];
         (void)lua_rawgeti(lua, 3, 2);
-        act->point = copy_text(lua_tostring(lua, -1));
+        act->point = sim_copy_text(lua_tostring(lua, -1));
         act->time_ns = mark->time_ns;
         act->order = mark->order;
     } else {
@@ -150,7 +145,7 @@ static int take_mark(lua_State *lua)
     uint64_t time_ns = stamp(tape, script_run_check(lua, "at"));
     struct script_act *act = add_act(tape);
     act->time_ns = time_ns;
-    act->text = copy_text("");
+    act->text = sim_copy_text("");
     act->is_void = true;
     lua_pushinteger(lua, (lua_Integer)(tape->act_count - 1));
     return 1;
@@ -160,7 +155,7 @@ static int take_name(lua_State *lua)
 {
     struct script_act *act = &tape_of(lua)->acts[luaL_checkinteger(lua, 1)];
     assert(!act->name);
-    act->name = copy_text(luaL_checkstring(lua, 2));
+    act->name = sim_copy_text(luaL_checkstring(lua, 2));
     return 0;
 }
 
@@ -187,7 +182,7 @@ static int take_option(lua_State *lua)
     for (size_t i = 0; i < SCRIPT_TAPE_OPTIONS; i++) {
         if (strcmp(option_names[i], name) == 0) {
             free(tape->options[i].text);
-            tape->options[i].text = copy_text(luaL_checkstring(lua, 2));
+            tape->options[i].text = sim_copy_text(luaL_checkstring(lua, 2));
         }
     }
     return 0;

@@ -159,7 +159,7 @@ static bool has_header(struct base_bytes headers, const char *name)
 static void send_request(struct linux_connection *connection, const struct sim_http_request *request,
                          const struct location *location)
 {
-    struct base_buffer text = {.allocator = &server_memory};
+    struct base_buffer text = {.allocator = &sim_memory};
     char length[64];
     (void)snprintf(length, sizeof length, "Content-Length: %zu\r\n", request->body.size);
     server_buffer_add(&text, base_bytes_of(request->method));
@@ -203,7 +203,7 @@ const char *server_http_request(struct sim_world *world, struct sim_http_request
                                          .node = node,
                                          .done = request->done,
                                          .context = request->context,
-                                         .body.allocator = &server_memory};
+                                         .body.allocator = &sim_memory};
     server_http_init(&exchange->parser, is_head ? SERVER_HTTP_RESPONSES_TO_HEAD : SERVER_HTTP_RESPONSES);
     node->exchanges = exchange;
     /* These two methods change nothing (RFC 9110 §9.2.1), so they matter only if the driver can check the reply. */

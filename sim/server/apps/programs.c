@@ -351,7 +351,7 @@ void server_programs_mount(struct server_node *node)
 void server_programs_add_path(const struct server *server, struct server_arguments *environment)
 {
     const struct server_arguments *folders = &server->programs->folders;
-    struct base_buffer path = {.allocator = &server_memory};
+    struct base_buffer path = {.allocator = &sim_memory};
     server_buffer_add(&path, base_bytes_of("PATH=/opt/bin"));
     for (uint32_t i = 0; i < folders->count; i++) {
         base_put_u8(&path, ':');

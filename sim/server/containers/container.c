@@ -18,7 +18,7 @@
 #include "sim/base/environment.h"
 #include "sim/base/memory.h"
 #include "sim/check/evidence.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/server/host/cache.h"
 #include "sim/server/host/mounts.h"
 #include "sim/server/kubernetes/network.h"
@@ -279,9 +279,9 @@ static void list_hosts(const struct server_node *node, const struct server_servi
 static void write_names(const struct server_node *node, const struct server_service *service)
 {
     static const char *const paths[] = {"/etc/hosts", "/etc/hostname", "/etc/resolv.conf"};
-    struct base_buffer texts[] = {{.allocator = &server_memory},
-                                  {.allocator = &server_memory},
-                                  {.allocator = &server_memory}};
+    struct base_buffer texts[] = {{.allocator = &sim_memory},
+                                  {.allocator = &sim_memory},
+                                  {.allocator = &sim_memory}};
     if (server_pod_of(node->machine)) {
         service_pod_write_names(node, &texts[0], &texts[2]);
     } else {

@@ -111,7 +111,7 @@ static void add_dependency(void *context, enum sim_host_use use, const char *pat
 struct server_dependencies *server_dependencies_begin(void)
 {
     struct server_dependencies *dependencies = sim_allocate(sizeof *dependencies);
-    base_map_init(&dependencies->items, &server_memory);
+    base_map_init(&dependencies->items, &sim_memory);
     sim_host_uses_watch(add_dependency, dependencies);
     return dependencies;
 }

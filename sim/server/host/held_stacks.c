@@ -72,7 +72,7 @@ void server_held_stack_record(struct server_node *node)
         return;
     }
 
-    struct walk walk = {.node = node, .functions.allocator = &server_memory};
+    struct walk walk = {.node = node, .functions.allocator = &sim_memory};
     linux_passer_visit(node->kernel, walk_stack, &walk);
     if (walk.functions.size > 0) {
         walk.functions.data[walk.functions.size - 1] = '\0';

@@ -30,11 +30,6 @@ void server_inputs_reset(struct server_inputs *inputs)
     }
 }
 
-static char *copy_text(const char *text)
-{
-    return text ? memcpy(sim_allocate(strlen(text) + 1), text, strlen(text) + 1) : NULL;
-}
-
 /* Machines with different images have different files at one path. */
 static struct server_input *find_or_add(struct server_inputs *inputs, const char *name, const char *host_path)
 {
@@ -46,7 +41,7 @@ static struct server_input *find_or_add(struct server_inputs *inputs, const char
     }
     inputs->items = sim_grow(inputs->items, &inputs->capacity, inputs->count + 1, sizeof inputs->items[0]);
     inputs->items[inputs->count] =
-        (struct server_input){.name = copy_text(name), .host_path = copy_text(host_path)};
+        (struct server_input){.name = sim_copy_text(name), .host_path = sim_copy_text(host_path)};
     return &inputs->items[inputs->count++];
 }
 

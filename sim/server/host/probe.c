@@ -55,7 +55,7 @@ static void abandon(void *context, const char *reason)
 
 static struct linux_kernel *boot(struct probe *probe, const struct server_binary *binary)
 {
-    *probe = (struct probe){.now_ns = SERVER_SECOND, .output.allocator = &server_memory};
+    *probe = (struct probe){.now_ns = SERVER_SECOND, .output.allocator = &sim_memory};
     struct linux_host host = server_clock_host(&probe->clock, &probe->now_ns);
     host.transmit = discard;
     host.output = output;

@@ -44,7 +44,7 @@ static void write_command(struct base_bytes text, char out[SIM_POD_TEXT_MAX])
 /* A new command replaces the one that has not run for longest. */
 static struct pod_command *find_command(struct pod_loops *loops, const struct linux_execution *execution)
 {
-    struct base_buffer text = {.allocator = &server_memory};
+    struct base_buffer text = {.allocator = &sim_memory};
     for (const char *const *word = execution->arguments; *word; word++) {
         server_buffer_add(&text, base_bytes_of(text.size > 0 ? " " : ""));
         server_buffer_add(&text, base_bytes_of(*word));

@@ -154,7 +154,7 @@ static void add_uid(struct base_buffer *buffer, const struct server_node *node)
 
 char *service_pod_expand(const struct server_node *node, const char *text)
 {
-    struct base_buffer buffer = {.allocator = &server_memory};
+    struct base_buffer buffer = {.allocator = &sim_memory};
     bool is_pod = server_pod_of(node->machine) != NULL;
     while (*text != '\0') {
         if (is_pod && strncmp(text, KUBERNETES_POD_IP, strlen(KUBERNETES_POD_IP)) == 0) {

@@ -272,7 +272,7 @@ static void add_headers(struct base_buffer *text, const struct service_action *a
 
 static void send_request(const struct service_action *action)
 {
-    struct base_buffer text = {.allocator = &server_memory};
+    struct base_buffer text = {.allocator = &sim_memory};
     server_buffer_add(&text, base_bytes_of("GET "));
     server_buffer_add(&text, base_bytes_of(action->target.path));
     server_buffer_add(&text, base_bytes_of(" HTTP/1.1\r\n"));

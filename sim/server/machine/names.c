@@ -129,7 +129,7 @@ void server_node_write_hosts(const struct server_node *node)
     if (server_service_of(node->machine)) {
         return; /* It asks the name server, and may change its own file. */
     }
-    struct base_buffer text = {.allocator = &server_memory};
+    struct base_buffer text = {.allocator = &sim_memory};
     server_buffer_add(&text, base_bytes_of("127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n"));
     visit_records(node, add_line, &text);
     (void)linux_kernel_write_file(node->kernel, "/etc/hosts", base_buffer_view(&text));

@@ -207,7 +207,7 @@ int server_node_spawn(struct server_node *node, struct server_command *command, 
     server_sdk_install(node);
     struct linux_command start = server_kernel_command(command);
     start.input = input;
-    struct base_buffer line = {.allocator = &server_memory};
+    struct base_buffer line = {.allocator = &sim_memory};
     struct linux_error error;
     base_put_u8(&line, '$');
     for (uint32_t i = 0; i < command->arguments.count; i++) {

@@ -78,7 +78,7 @@ int server_tool_start(struct server_node *node, struct server_command *start,
     *tool = (struct server_tool){.next = node->tools,
                                  .node = node,
                                  .command = *command,
-                                 .streams = {{.allocator = &server_memory}, {.allocator = &server_memory}}};
+                                 .streams = {{.allocator = &sim_memory}, {.allocator = &sim_memory}}};
     node->tools = tool;
     (void)server_printable(base_bytes_of(start->arguments.items[0]), tool->evidence.name,
                            sizeof tool->evidence.name);

@@ -724,7 +724,7 @@ static bool read_first_bytes(struct server_peer_connection *connection, int side
     bool is_good = true;
     for (int each = INITIATOR; each >= ACCEPTOR; each--) {
         struct base_buffer waiting = connection->from[each].rest;
-        base_buffer_init(&connection->from[each].rest, &server_memory);
+        base_buffer_init(&connection->from[each].rest, &sim_memory);
         is_good = is_good && (waiting.size == 0 || read_framed(connection, each, base_buffer_view(&waiting)));
         base_buffer_release(&waiting);
     }
@@ -737,8 +737,8 @@ struct server_peer_connection *server_peer_connection_new(struct server_decoding
 {
     struct server_peer_connection *connection = sim_allocate(sizeof *connection);
     connection->decoding = decoding;
-    base_buffer_init(&connection->from[INITIATOR].rest, &server_memory);
-    base_buffer_init(&connection->from[ACCEPTOR].rest, &server_memory);
+    base_buffer_init(&connection->from[INITIATOR].rest, &sim_memory);
+    base_buffer_init(&connection->from[ACCEPTOR].rest, &sim_memory);
     server_http_init(&connection->from[INITIATOR].http, SERVER_HTTP_REQUESTS);
     server_http_init(&connection->from[ACCEPTOR].http, SERVER_HTTP_RESPONSES);
     return connection;

@@ -76,7 +76,7 @@ struct reading {
 struct server_gob *server_gob_new(void)
 {
     struct server_gob *gob = sim_allocate(sizeof *gob);
-    base_arena_init(&gob->arena, &server_memory);
+    base_arena_init(&gob->arena, &sim_memory);
     return gob;
 }
 

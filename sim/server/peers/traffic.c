@@ -66,7 +66,7 @@ static void keep_datagram(struct server_traffic *traffic, struct flight *flight)
     if (traffic->datagrams[0].count == DATAGRAMS_MAX) {
         release_datagrams(&traffic->datagrams[1]);
         traffic->datagrams[1] = traffic->datagrams[0];
-        base_map_init(&traffic->datagrams[0], &server_memory);
+        base_map_init(&traffic->datagrams[0], &sim_memory);
     }
     flight->key = hash_datagram(traffic->piece);
     free(base_map_remove(&traffic->datagrams[0], key_of(&flight->key)));
@@ -124,9 +124,9 @@ struct server_traffic *server_traffic_new(struct server_text_style style,
     traffic->listener = *listener;
     traffic->decoding = (struct server_decoding){.style = style, .context = traffic, .message = see_message};
     server_values_init(&traffic->decoding.values);
-    base_map_init(&traffic->streams, &server_memory);
-    base_map_init(&traffic->datagrams[0], &server_memory);
-    base_map_init(&traffic->datagrams[1], &server_memory);
+    base_map_init(&traffic->streams, &sim_memory);
+    base_map_init(&traffic->datagrams[0], &sim_memory);
+    base_map_init(&traffic->datagrams[1], &sim_memory);
     return traffic;
 }
 

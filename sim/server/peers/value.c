@@ -14,7 +14,7 @@ enum { DIGITS_MAX = 18 }; /* Any such number fits into 63 bits. */
 void server_values_init(struct server_values *values)
 {
     *values = (struct server_values){0};
-    base_arena_init(&values->arena, &server_memory);
+    base_arena_init(&values->arena, &sim_memory);
 }
 
 void server_values_release(struct server_values *values)

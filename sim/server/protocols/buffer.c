@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/server/protocols/buffer.h"
 
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include "sim/base/memory.h"
-
-const struct base_allocator server_memory = {.resize = sim_allocator_resize};
 
 /* ECMA-48: a control sequence ends with a byte from '@' to '~'; a command string ends with BEL or ESC '\'. */
 static size_t escape_size(const uint8_t *at, size_t left)

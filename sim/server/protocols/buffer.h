@@ -4,9 +4,7 @@
 #define SIM_SERVER_PROTOCOLS_BUFFER_H
 
 #include "core/base/bytes.h"
-
-/* malloc, for buffers and arenas. */
-extern const struct base_allocator server_memory;
+#include "sim/base/memory.h"
 
 static inline void server_buffer_add(struct base_buffer *buffer, struct base_bytes bytes)
 {

@@ -316,8 +316,8 @@ struct grpc_channel *grpc_channel_new(struct server_node *node, uint32_t address
     nghttp2_session_callbacks *callbacks = NULL;
     channel->events = *events;
     channel->world = node->world;
-    base_buffer_init(&channel->outgoing, &server_memory);
-    base_buffer_init(&channel->unread, &server_memory);
+    base_buffer_init(&channel->outgoing, &sim_memory);
+    base_buffer_init(&channel->unread, &sim_memory);
     if (nghttp2_session_callbacks_new(&callbacks) != 0) {
         abort();
     }
@@ -415,8 +415,8 @@ struct grpc_stream *grpc_stream_open(struct grpc_channel *channel, const struct 
                                    .channel = channel,
                                    .call = request->call,
                                    .is_streaming = request->is_streaming,
-                                   .outgoing.allocator = &server_memory,
-                                   .incoming.allocator = &server_memory,
+                                   .outgoing.allocator = &sim_memory,
+                                   .incoming.allocator = &sim_memory,
                                    .reply_bytes_max = request->reply_bytes_max,
                                    .code = request->reply_bytes_max > 0 ? GRPC_NO_STATUS : GRPC_UNAVAILABLE};
     stream->id = nghttp2_submit_request(channel->session, NULL, headers, count, &body, stream);

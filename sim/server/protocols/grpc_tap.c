@@ -138,7 +138,7 @@ static void begin_stream(struct grpc_tap *tap, uint32_t id, const char *path)
     tap->last_id = id;
     if (call) {
         struct stream *stream = sim_allocate(sizeof *stream);
-        const struct base_buffer empty = {.allocator = &server_memory};
+        const struct base_buffer empty = {.allocator = &sim_memory};
         *stream = (struct stream){.next = tap->streams, .id = id, .call = call, .messages = {empty, empty}};
         tap->streams = stream;
     }
@@ -306,7 +306,7 @@ struct grpc_tap *grpc_tap_new(const struct grpc_tap_events *events)
     *tap = (struct grpc_tap){.events = *events, .initial_window = WINDOW_BYTES, .window = WINDOW_BYTES};
     for (int side = REPLY; side <= REQUEST; side++) {
         struct direction *direction = &tap->from[side];
-        direction->frames.allocator = direction->block.allocator = &server_memory;
+        direction->frames.allocator = direction->block.allocator = &sim_memory;
         /* The encoder announces the size that it uses, so the receiver's setting need not be followed. */
         bool is_ready = nghttp2_hd_inflate_new(&direction->inflater) == 0 &&
                         nghttp2_hd_inflate_change_table_size(direction->inflater, TABLE_BYTES_MAX) == 0;

@@ -205,7 +205,7 @@ static enum server_http_event take_body(struct server_http_parser *parser, struc
 
 void server_http_init(struct server_http_parser *parser, enum server_http_input input)
 {
-    const struct base_buffer empty = {.allocator = &server_memory};
+    const struct base_buffer empty = {.allocator = &sim_memory};
     *parser =
         (struct server_http_parser){.input = input, .first_line = empty, .headers = empty, .line = empty};
 }

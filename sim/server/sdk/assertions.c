@@ -90,7 +90,7 @@ void server_sdk_line(struct server_node *node, struct base_bytes line)
 {
     json_error_t error;
     const size_t flags = JSON_ALLOW_NUL | JSON_DECODE_ANY;
-    struct base_buffer text = {.allocator = &server_memory};
+    struct base_buffer text = {.allocator = &sim_memory};
     line.size -= line.size > 0 && line.data[line.size - 1] == '\r';
     server_json_repair(line, &text);
     json_t *record = json_loadb((const char *)text.data, text.size, flags, &error);

@@ -215,7 +215,7 @@ struct tls_stream *tls_connect(struct server_node *node, uint32_t address, uint1
     *stream = (struct tls_stream){.node = node,
                                   .options = *options,
                                   .events = *events,
-                                  .early.allocator = &server_memory};
+                                  .early.allocator = &sim_memory};
     stream->connection = linux_connect(node->kernel, address, port, &tcp);
     return stream;
 }

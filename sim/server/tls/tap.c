@@ -406,9 +406,9 @@ struct tls_tap *tls_tap_new(const struct tls_draws *draws, bool is_client)
     tap->own = is_client ? CLIENT : SERVER;
     base_sha256_init(&tap->transcript);
     for (int side = SERVER; side <= CLIENT; side++) {
-        base_buffer_init(&tap->from[side].records, &server_memory);
-        base_buffer_init(&tap->from[side].messages, &server_memory);
-        base_buffer_init(&tap->from[side].shares, &server_memory);
+        base_buffer_init(&tap->from[side].records, &sim_memory);
+        base_buffer_init(&tap->from[side].messages, &sim_memory);
+        base_buffer_init(&tap->from[side].shares, &sim_memory);
     }
     return tap;
 }

@@ -16,7 +16,7 @@ void server_baseline_begin(struct server *server)
     baseline->is_recording = true;
     server_line_forms_init(&baseline->lines, 0);
     server_word_set_init(&baseline->written);
-    base_buffer_init(&baseline->records, &server_memory);
+    base_buffer_init(&baseline->records, &sim_memory);
 }
 
 void server_baseline_free(struct server *server)

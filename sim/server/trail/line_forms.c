@@ -46,7 +46,7 @@ static void release_map(struct base_map *map)
 
 void server_word_set_init(struct server_word_set *set)
 {
-    base_map_init(&set->words, &server_memory);
+    base_map_init(&set->words, &sim_memory);
 }
 
 void server_word_set_release(struct server_word_set *set)
@@ -105,7 +105,7 @@ void server_line_form_remove_words(struct server_line_form *form, const struct s
 
 void server_line_forms_init(struct server_line_forms *forms, uint64_t from_ns)
 {
-    base_map_init(&forms->forms, &server_memory);
+    base_map_init(&forms->forms, &sim_memory);
     forms->from_ns = from_ns;
 }
 

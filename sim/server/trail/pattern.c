@@ -2,6 +2,7 @@
 #define _GNU_SOURCE
 #include "sim/server/trail/pattern.h"
 
+#include "sim/base/base64.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>
@@ -9,7 +10,7 @@
 
 enum { DISTINCTIVE_BYTES = 3, LONG_BYTES = 6 };
 
-static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+static const char base64[] = SIM_BASE64_DIGITS;
 
 static bool is_digit(uint8_t byte)
 {

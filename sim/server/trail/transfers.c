@@ -267,8 +267,8 @@ static struct server_transfers *transfers_of(const struct sim_world *world)
     struct server_run *run = world->target_state;
     if (!run->transfers) {
         run->transfers = sim_allocate(sizeof *run->transfers);
-        base_map_init(&run->transfers->streams, &server_memory);
-        base_buffer_init(&run->transfers->searched, &server_memory);
+        base_map_init(&run->transfers->streams, &sim_memory);
+        base_buffer_init(&run->transfers->searched, &sim_memory);
     }
     return run->transfers;
 }

@@ -32,7 +32,7 @@ static struct server_search *begin_search(struct sim_world *world, struct sim_tr
     struct server_search *search = sim_allocate(sizeof *search);
     search->world = world;
     search->trail = trail;
-    base_buffer_init(&search->traffic, &server_memory);
+    base_buffer_init(&search->traffic, &sim_memory);
     for (uint32_t slot = 0; slot < trail->finding->witness_count; slot++) {
         if (trail->finding->witness[slot].returned_ns > search->until_ns) {
             search->until_ns = trail->finding->witness[slot].returned_ns;

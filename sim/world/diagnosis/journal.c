@@ -10,14 +10,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct base_allocator journal_memory = {.resize = sim_allocator_resize};
-
 struct diagnosis *diagnosis_new(struct sim_world *world)
 {
     struct diagnosis *diagnosis = sim_allocate(sizeof *diagnosis);
     diagnosis->world = world;
-    base_arena_init(&diagnosis->arena, &journal_memory);
-    base_map_init(&diagnosis->attempts, &journal_memory);
+    base_arena_init(&diagnosis->arena, &sim_memory);
+    base_map_init(&diagnosis->attempts, &sim_memory);
     return diagnosis;
 }
 

@@ -7,7 +7,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/private_values.h"
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 #include "sim/world/ending/evidence/served.h"
 
 #include <assert.h>

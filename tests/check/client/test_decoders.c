@@ -18,7 +18,7 @@ static struct base_arena arena;
 static void begin(void)
 {
     sim_random_init(&dice, 1, 0, 0, SIM_FOR_WORLD);
-    base_arena_init(&arena, &server_memory);
+    base_arena_init(&arena, &sim_memory);
 }
 
 static void end(void)
@@ -135,7 +135,7 @@ static struct wire_request draw_request(struct base_buffer *arguments)
 
 static struct base_bytes encoding_of(const struct wire_request *request)
 {
-    struct base_buffer buffer = {.allocator = &server_memory};
+    struct base_buffer buffer = {.allocator = &sim_memory};
     wire_encode(&(struct wire_message){.kind = WIRE_REQUEST, .request = *request}, &buffer);
     struct base_bytes copy = base_arena_copy(&arena, base_buffer_view(&buffer));
     base_buffer_release(&buffer);
@@ -146,7 +146,7 @@ Test(clients_decoders, a_request_survives_encoding_and_decoding)
 {
     int refused = 0;
     for (int round = 0; round < rounds(4000); round++, base_arena_reset(&arena)) {
-        struct base_buffer arguments = {.allocator = &server_memory};
+        struct base_buffer arguments = {.allocator = &sim_memory};
         struct wire_request request = draw_request(&arguments);
         struct wire_request decoded;
         struct base_bytes bytes;
@@ -290,7 +290,7 @@ static void put_header(struct base_buffer *out, nghttp2_hd_deflater *deflater, i
 /* Frames need not follow the boundaries of messages. */
 static void put_messages(struct base_buffer *out, uint32_t stream, uint64_t *hash)
 {
-    struct base_buffer data = {.allocator = &server_memory};
+    struct base_buffer data = {.allocator = &sim_memory};
     for (uint32_t count = below(3); count > 0; count--) {
         struct base_bytes message = draw_bytes(0, 40);
         bool is_compressed = below(9) == 0;
@@ -350,7 +350,7 @@ Test(clients_decoders, calls_survive_any_framing_and_damage_is_contained)
 {
     int refused = 0;
     for (int round = 0; round < rounds(1000); round++, base_arena_reset(&arena)) {
-        struct base_buffer sides[2] = {{.allocator = &server_memory}, {.allocator = &server_memory}};
+        struct base_buffer sides[2] = {{.allocator = &sim_memory}, {.allocator = &sim_memory}};
         struct call calls[STREAMS] = {0};
         write_connection(sides, calls);
         struct grpc_tap *tap = new_tap();
@@ -380,7 +380,7 @@ Test(clients_decoders, calls_survive_any_framing_and_damage_is_contained)
 Test(clients_decoders, a_stream_is_throttled_when_its_window_is_used_up)
 {
     static const uint8_t small_window[] = {0, NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, 0, 0, 0, 100};
-    struct base_buffer out = {.allocator = &server_memory};
+    struct base_buffer out = {.allocator = &sim_memory};
     nghttp2_hd_deflater *deflater = NULL;
     cr_assert_eq(nghttp2_hd_deflate_new(&deflater, 4096), 0);
     server_buffer_add(&out, base_bytes_of(GRPC_TAP_PREFACE));

@@ -121,8 +121,8 @@ static int encode_change(lua_State *lua)
 {
     struct base_buffer context;
     struct base_buffer data;
-    base_buffer_init(&context, &check_memory);
-    base_buffer_init(&data, &check_memory);
+    base_buffer_init(&context, &sim_memory);
+    base_buffer_init(&data, &sim_memory);
 
     wire_proposal_encode(STRUCT(1, wire_proposal), &context);
     raft_conf_change_encode(&(struct raft_conf_change){.context = {context.data, context.size}}, &data);
@@ -137,7 +137,7 @@ static int encode_change(lua_State *lua)
 static int encode_auth(lua_State *lua)
 {
     struct base_buffer storage;
-    base_buffer_init(&storage, &check_memory);
+    base_buffer_init(&storage, &sim_memory);
 
     struct wire_operation operation = wire_auth_request(STRUCT(1, wire_auth_change), &storage).operation;
     lua_pushlstring(lua, (const char *)operation.function.data, operation.function.size);

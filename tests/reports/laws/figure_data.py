@@ -145,12 +145,12 @@ def test_an_axis_converts_to_its_unit():
 
 def test_a_unit_converts_once_and_within_its_dimension():
     printed = sweep({"rate": "x = 'x', x_unit = 'MiB/s', y = 'max of goodput', y_unit = 'MiB/s', y_label = 'goodput (MiB/s)'",
-                     "divided": "x = 'x', y = 'max of megabytes', y_unit = 'MiB'", "time": "x = 'x', y = 'max of latency', y_unit = 'MiB'"},
-                    grid="x = { 4*MiB }", body="record('goodput', 3*MiB, { unit = 'bytes/s' }) record('megabytes', 5) record('latency', 2)")
-    same((blocks("rate"), blocks("divided"), blocks("time")), ([[(4, 3)]], [[(2**22, 5)]], [[(2**22, 2)]]))
+                     "small": "x = 'x', y = 'max of backlog', y_unit = 'MiB'", "time": "x = 'x', y = 'max of latency', y_unit = 'MiB'"},
+                    grid="x = { 4*MiB }", body="record('goodput', 3*MiB, { unit = 'bytes/s' }) record('backlog', 5) record('latency', 2)")
+    same((blocks("rate"), blocks("small"), blocks("time")), ([[(4, 3)]], [[(2**22, 5 / 2**20)]], [[(2**22, 2)]]))
     has(script("rate"), "'goodput (MiB/s)'")
     has(script("time"), "'4194304' 4194304")
-    same([name for name in ("rate", "divided", "time") if "y_unit only labels" in warnings_of(printed, name)], ["divided", "time"])
+    same([name for name in ("rate", "small", "time") if "y_unit only labels" in warnings_of(printed, name)], ["time"])
 
 
 def test_a_range_or_curve_in_the_wrong_unit_gets_a_warning():
@@ -167,12 +167,12 @@ def test_a_range_or_curve_in_the_wrong_unit_gets_a_warning():
 def test_a_unit_that_the_values_do_not_have_gets_a_warning():
     figures = {"label": "x = 'x', y = 'max of latency', y_label = 'Latency (ms)'", "decimal": "x = 'x', x_unit = 'MB/s', y = 'max of y'",
                "count": "x = 'x', y = 'count of latency', y_unit = 'KiB'", "percent": "kind = 'cdf', x = 'y', y_unit = '%', y_range = { 0, 100 }",
-               "true": "x = 'x', y = 'max of latency', y_label = 'Latency [s]'", "divided": "x = 'x', y = 'max of zero', y_unit = 'MB/s'",
+               "true": "x = 'x', y = 'max of latency', y_label = 'Latency [s]'", "small": "x = 'x', y = 'max of zero', y_unit = 'MB/s'",
                "brackets": "x = 'x', y = 'max of latency', y_label = 'Latency [ms]', y_unit = 'ms'"}
     printed = sweep(figures, grid="x = { 4*MiB }", body="for _ = 1, 5 do record('latency', 20*ms) end")
     for name, text in ("label", "names another unit"), ("decimal", "x_unit only labels"), ("count", "y_unit only labels"), ("percent", "dwarfs"):
         has(warnings_of(printed, name), text)
-    same([warnings_of(printed, name) for name in ("true", "divided", "brackets")], [""] * 3)
+    same([warnings_of(printed, name) for name in ("true", "small", "brackets")], [""] * 3)
     has(script("brackets"), "'Latency [ms]'")
 
 

@@ -7,7 +7,7 @@
 
 static bool repairs_to(const char *text, const char *expected)
 {
-    struct base_buffer out = {.allocator = &server_memory};
+    struct base_buffer out = {.allocator = &sim_memory};
     server_json_repair(base_bytes_of(text), &out);
     bool is_equal = base_bytes_equal(base_buffer_view(&out), base_bytes_of(expected));
     base_buffer_release(&out);
@@ -29,8 +29,8 @@ Test(lenient_json, any_string_content_becomes_readable)
     struct sim_random random;
     sim_random_init(&random, 1, 0, 0, SIM_FOR_WORLD);
     for (int round = 0; round < (getenv("FAULTLINE_DEEP") ? 2000000 : 20000); round++) {
-        struct base_buffer text = {.allocator = &server_memory};
-        struct base_buffer out = {.allocator = &server_memory};
+        struct base_buffer text = {.allocator = &sim_memory};
+        struct base_buffer out = {.allocator = &sim_memory};
         server_buffer_add(&text, base_bytes_of("\""));
         for (uint64_t count = sim_random_below(&random, 8); count > 0; count--) {
             server_buffer_add(&text, base_bytes_of(

@@ -17,7 +17,7 @@ static struct base_buffer example(void)
         {BYTES(REVISION("\3")), BYTES("\x0a\1l\x10\3\x18\3\x20\1\x2a\3new")},
         {BYTES(REVISION("\4") "t"), BYTES("\x0a\1k")},
     };
-    struct bolt_writer writer = {.bytes.allocator = &check_memory, .page_bytes = 512};
+    struct bolt_writer writer = {.bytes.allocator = &sim_memory, .page_bytes = 512};
     uint8_t pages[4][BOLT_BUCKET_BYTES];
     (void)base_buffer_extend(&writer.bytes, 2 * writer.page_bytes);
     sim_bolt_add_page(&writer, BOLT_LEAF, records, 2, pages[0]);
@@ -58,7 +58,7 @@ static int64_t bump_of(bool is_empty, const char *compacted, int64_t requested)
     const struct bolt_pair record = {BYTES(REVISION("\3")), BYTES("\x0a\1l\x10\3\x18\3\x20\1\x2a\3new")};
     const struct bolt_pair mark = {BYTES("finishedCompactRev"),
                                    {(const uint8_t *)compacted, SIM_REVISION_KEY_BYTES}};
-    struct bolt_writer writer = {.bytes.allocator = &check_memory, .page_bytes = 512};
+    struct bolt_writer writer = {.bytes.allocator = &sim_memory, .page_bytes = 512};
     uint8_t pages[2][BOLT_BUCKET_BYTES];
     (void)base_buffer_extend(&writer.bytes, 2 * writer.page_bytes);
     sim_bolt_add_page(&writer, BOLT_LEAF, &record, !is_empty, pages[0]);

@@ -3,7 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/script/evidence.h"
 
-#include "sim/campaign/memory.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/calls.h"
 #include "sim/campaign/timeline/machine_list.h"

@@ -3,9 +3,9 @@
  * series also shows its first item, unless that equals the last. A poll whose value changes only a few times has a group
  * for each value. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/memory.h"
 #include "sim/campaign/timeline/script/folding.h"
 
-#include "sim/campaign/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -135,7 +135,7 @@ static struct member member_of(struct campaign_item *item, const struct script_l
 void campaign_items_fold(struct campaign_items *items, const struct script_lines *lines,
                          enum campaign_folding folding)
 {
-    struct member *members = campaign_alloc((items->count + 1) * sizeof *members);
+    struct member *members = sim_allocate((items->count + 1) * sizeof *members);
     uint32_t count = 0;
     uint32_t segment = 0;
     for (struct campaign_item *item = items->all; item < items->all + items->count; item++) {

@@ -5,7 +5,6 @@
 #include "sim/base/bulk_hash.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/client_names.h"
@@ -376,7 +375,7 @@ static void add_steps(struct campaign_items *items, const struct campaign_story 
             add_item(items,
                      (struct campaign_event){.time_ns = step->time_ns,
                                              .machine = step->client,
-                                             .text = campaign_text_copy(text)},
+                                             .text = sim_copy_text(text)},
                      step->kind == SCRIPT_STEP_REPLY ? CAMPAIGN_ITEM_REPEATS : CAMPAIGN_ITEM_FIXED);
         item->order = campaign_order_of_step(step);
         item->cause = (struct sim_cause){.kind = SIM_CAUSE_INDIRECT, .step = slot + 1};
@@ -569,12 +568,12 @@ void campaign_items_add_evidence(struct campaign_items *items, const struct camp
         struct campaign_item *item = find_item(items, row);
         if (item && row->is_marked && !item->row.is_marked) {
             free(item->row.text);
-            item->row.text = campaign_text_copy(row->text);
+            item->row.text = sim_copy_text(row->text);
             item->row.is_marked = true;
         } else if (!item || (!row->is_marked && !sim_starts_with(item->row.text, row->text) &&
                              !sim_starts_with(row->text, item->row.text))) {
             struct campaign_event copy = *row;
-            copy.text = campaign_text_copy(row->text);
+            copy.text = sim_copy_text(row->text);
             item = add_item(items, copy, CAMPAIGN_ITEM_FIXED);
             item->order = row->number == 0 ? UINT64_MAX : item->order;
         }

@@ -8,7 +8,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/campaign/memory.h"
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/client_names.h"
@@ -85,7 +84,7 @@ static uint32_t count_tasks(const struct script_lines *lines)
 static void find_executions(struct view *view, uint32_t first_slot, uint32_t task_count)
 {
     const struct script_lines *lines = view->lines;
-    uint32_t *current = campaign_alloc(task_count * sizeof *current);
+    uint32_t *current = sim_allocate(task_count * sizeof *current);
     for (uint32_t number = 1; number <= lines->step_count; number++) {
         const struct script_step *step = &lines->steps[number - 1];
         uint32_t first = current[step->task];
@@ -172,7 +171,7 @@ static void add_comment(const struct view *view, struct execution *execution, co
                         const char *words)
 {
     struct campaign_event *row = &view->rows[execution->row - 1];
-    char *named = campaign_service_names_rewrite(view->services, campaign_text_copy(words));
+    char *named = campaign_service_names_rewrite(view->services, sim_copy_text(words));
     struct campaign_text_stream text;
     fprintf(campaign_text_open(&text), "%s%s%s", row->text, execution->has_comment ? separator : "  -- ",
             named);
@@ -203,7 +202,7 @@ static void add_step(struct view *view, uint32_t number)
     if (step->kind == SCRIPT_STEP_END) {
         (void)add_row(view, (struct campaign_event){.time_ns = step->time_ns,
                                                     .number = step->event,
-                                                    .text = campaign_text_copy(
+                                                    .text = sim_copy_text(
                                                         "-- all faults are healed, and the final checks run"),
                                                     .kind = CAMPAIGN_ROW_STATEMENT});
         return;
@@ -370,10 +369,10 @@ static struct view make_view(struct campaign_items *items, const struct script_l
                         .services = range.services,
                         .clients = range.shows_client_numbers ? NULL : range.clients,
                         .folding = folding,
-                        .executions = campaign_alloc((lines->step_count + 1) * sizeof *view.executions),
-                        .shown_in_round = campaign_alloc((lines->statement_count + 1) * sizeof(uint32_t)),
+                        .executions = sim_allocate((lines->step_count + 1) * sizeof *view.executions),
+                        .shown_in_round = sim_allocate((lines->statement_count + 1) * sizeof(uint32_t)),
                         .round = 1,
-                        .last_shown = campaign_alloc(task_count * sizeof(uint32_t))};
+                        .last_shown = sim_allocate(task_count * sizeof(uint32_t))};
     view.rows = sim_grow(NULL, &view.capacity, 1, sizeof *view.rows);
 
     campaign_items_fold(items, lines, folding);

@@ -34,9 +34,9 @@ static const char *const state_names[RULES_STATE_COUNT] = {
 struct check_rules *rules_new(struct check *check)
 {
     assert(!check->rules);
-    check->rules = base_zalloc(&check_memory, sizeof *check->rules);
+    check->rules = base_zalloc(&sim_memory, sizeof *check->rules);
     check->rules->check = check;
-    base_arena_init(&check->rules->arena, &check_memory);
+    base_arena_init(&check->rules->arena, &sim_memory);
     return check->rules;
 }
 

@@ -8,8 +8,8 @@ enum { TICKS_KEPT = 1000000 };
 void script_execution_init(struct script_execution *execution, struct base_arena *arena)
 {
     *execution = (struct script_execution){.arena = arena, .tick = 1, .activations.arena = arena};
-    base_map_init(&execution->activations.moments, &script_memory);
-    base_map_init(&execution->lines, &script_memory);
+    base_map_init(&execution->activations.moments, &sim_memory);
+    base_map_init(&execution->lines, &sim_memory);
 }
 
 void script_execution_release(struct script_execution *execution)

@@ -104,8 +104,8 @@ bool script_slice(const struct script_execution *execution, lua_State *lua, enum
                           .last_operand = script_found_last(lua),
                           .visit = visit,
                           .context = context};
-    base_arena_init(&slice.arena, &script_memory);
-    base_map_init(&slice.followed, &script_memory);
+    base_arena_init(&slice.arena, &sim_memory);
+    base_map_init(&slice.followed, &sim_memory);
 
     const struct slice_period period = slice_latest(frame.at, frame.activation, UINT64_MAX);
     const struct script_term *call = call_of(&slice, &frame);

@@ -61,7 +61,7 @@ static bool record(const char *binary, const char *path)
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome;
     struct plant *plant =
-        plant_new(1 << PLANT_EXIT, &server_memory); /* It chooses no place, so it plants nothing. */
+        plant_new(1 << PLANT_EXIT, &sim_memory); /* It chooses no place, so it plants nothing. */
     plant_listen(plant, on_message);
     script_run(file, 0, &(struct script_run_options){.seed = 1, .plant = plant}, &worlds, &outcome);
     bool has_held = outcome.verdict == SCRIPT_HELD;

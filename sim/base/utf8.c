@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/utf8.h"
+#include "sim/base/utf8.h"
 
 #include "sim/base/encoding.h"
 
@@ -25,7 +25,16 @@ size_t check_utf8_size(const unsigned char *at, size_t left)
 
 size_t check_utf8_put(char *out, uint32_t code)
 {
-    return sim_encoding_put(out, code);
+    if (code < 0x80) {
+        out[0] = (char)code;
+        return 1;
+    }
+    size_t size = code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
+    for (size_t i = size; i > 1; i--, code >>= 6) {
+        out[i - 1] = (char)(0x80 | (code & 0x3f));
+    }
+    out[0] = (char)((0xf00u >> size & 0xf0) | code);
+    return size;
 }
 
 /* Control characters, and those that turn the direction of what follows. */

@@ -1,7 +1,7 @@
 /* What of a text is UTF-8: foreign bytes must not get into a document. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef SIM_CHECK_UTF8_H
-#define SIM_CHECK_UTF8_H
+#ifndef SIM_BASE_UTF8_H
+#define SIM_BASE_UTF8_H
 
 #include <stddef.h>
 #include <stdint.h>
