@@ -3,7 +3,7 @@
 
 #include "reports/db/db_state.h"
 #include "reports/db/db_used_files.h"
-#include "reports/origin_changes.h"
+#include "reports/origin.h"
 #include "sim/campaign/print.h"
 
 #include <assert.h>

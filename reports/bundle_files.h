@@ -12,7 +12,7 @@ void report_bundle_list_files(const char *db_path, FILE *out);
 /* For the console: only the variant's files, and only the first few of each list. */
 void report_bundle_summarise_files(const char *db_path, FILE *out);
 
-/* The variant (origin_changes.h) of the build that made the runs. */
+/* The variant (origin.h) of the build that made the runs. */
 uint64_t report_bundle_variant(const char *db_path);
 /* Says which source gives that build. */
 void report_bundle_print_source(const char *db_path, FILE *out);

@@ -7,7 +7,6 @@
 #include "reports/db/db_request.h"
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
-#include "reports/origin_changes.h"
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
 

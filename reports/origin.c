@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE /* memmem */
 #include "reports/origin.h"
-#include "reports/origin_changes.h"
 
 #include "core/base/hash.h"
 #include "core/base/sha256.h"
@@ -10,7 +9,7 @@
 #include "reports/text.h"
 #include "sim/base/bulk_hash.h"
 #include "sim/script/comparison/comparison.h"
-#include "sim/script/snapshots.h"
+#include "sim/script/script.h"
 #include "sim/target/target.h"
 
 #include <fcntl.h>
@@ -239,7 +238,7 @@ char *report_origin_new(const struct campaign_plan *plan, const struct report_wo
         json_object_set_new(all, "server", text_of(server));
     }
     const struct script_comparison *comparison =
-        server ? script_file_target(plan->files[0])->comparison : NULL;
+        server ? script_file_target(plan->files[0])->choices.comparison : NULL;
     if (comparison) {
         json_object_set_new(all, "base", text_of(comparison->targets[SCRIPT_BASE]->identity));
     }

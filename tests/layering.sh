@@ -94,7 +94,7 @@ BEGIN {
     allow("reports", "core/ sim/")
     hide("sim/world/diagnosis/journal.h")
     hide("sim/check/consistency.h sim/check/markup.h sim/check/table.h sim/disk/strict_state.h sim/image/folder_archive.h")
-    hide("sim/linux/backend.h sim/linux/kernel.h sim/symbols/go_table.h sim/symbols/statements.h sim/trace/format.h")
+    hide("sim/linux/backend.h sim/linux/kernel.h sim/symbols/go_table.h sim/trace/format.h")
     floor("self answers conf_change cluster commit_index")
     floor("contacts stores watches greeting database")
     floor("proposals")

@@ -4,7 +4,6 @@
 #define REPORTS_ACTIVITY_ACTIVITY_H
 
 #include "sim/world/activity/activity.h"
-#include "sim/world/activity/holders.h"
 
 #include <jansson.h>
 

@@ -6,7 +6,6 @@
 
 #include "reports/db/db_checkers.h"
 #include "reports/db/db_coverage.h"
-#include "reports/db/db_diagnosis.h"
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
 #include "reports/report.h"

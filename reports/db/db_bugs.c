@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/db/db_bugs.h"
-
 #include "reports/db/db_read.h"
 #include "reports/db/db_state.h"
 #include "reports/json_values.h"

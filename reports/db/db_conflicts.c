@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/db/db_conflicts.h"
-
 #include "reports/db/db_state.h"
 #include "sim/base/environment.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/db/db_diagnosis.h"
+#include "reports/db/db_state.h"
 
 #include "reports/db/db_read.h"
 #include "reports/json_values.h"

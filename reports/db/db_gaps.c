@@ -3,9 +3,8 @@
 #include "reports/db/db_request.h"
 
 #include "reports/db/db_read.h"
-#include "reports/db/db_retries.h"
 #include "reports/db/db_state.h"
-#include "sim/campaign/blocks.h"
+#include "sim/campaign/sharding.h"
 #include "sim/campaign/command.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"

@@ -2,14 +2,11 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db.h"
 
-#include "reports/db/db_bugs.h"
 #include "reports/db/db_coverage.h"
-#include "reports/db/db_diagnosis.h"
 #include "reports/db/db_functions.h"
 #include "reports/db/db_load.h"
 #include "reports/db/db_read.h"
 #include "reports/db/db_request.h"
-#include "reports/db/db_retries.h"
 #include "reports/db/db_settings.h"
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
@@ -19,7 +16,7 @@
 #include "sim/campaign/known.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/night/samples.h"
-#include "sim/campaign/selection.h"
+#include "sim/campaign/plan.h"
 #include "sim/campaign/tags.h"
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/campaign/verdicts/scenario_reasons.h"

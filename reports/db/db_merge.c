@@ -2,10 +2,8 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db.h"
 
-#include "reports/db/db_conflicts.h"
 #include "reports/db/db_functions.h"
 #include "reports/db/db_gates.h"
-#include "reports/db/db_retries.h"
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
 #include "reports/write_error.h"

@@ -4,7 +4,7 @@
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "sim/base/memory.h"
-#include "sim/script/snapshots.h"
+#include "sim/script/script.h"
 
 #include <stdlib.h>
 #include <string.h>

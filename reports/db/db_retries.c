@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/db/db_retries.h"
-
 #include "reports/db/db_schema.h"
 #include "reports/db/db_state.h"
 #include "sim/base/memory.h"

@@ -7,7 +7,7 @@
  * and files without them are read as well (scenarios/manual/formats.md). */
 #define REPORT_DB_SCHEMA 2
 
-/* A file with a gate (db_gates.h) or with remembered runs (db_retries.h) has a later version. An older program would pass
+/* A file with a gate (db_gates.h) or with remembered runs (db_retries.c) has a later version. An older program would pass
  * over those tables, and give the file a wrong verdict. */
 #define REPORT_DB_SCHEMA_WITH_GATES 3
 #define REPORT_DB_RAISE_SCHEMA "UPDATE main.about SET value = '3' WHERE name = 'schema';"

@@ -5,6 +5,8 @@
 
 #include "reports/db/db.h"
 #include "reports/db/db_read.h"
+#include "sim/campaign/night/retries.h"
+#include "sim/script/catalogue/bugs.h"
 
 #include <sqlite3.h>
 
@@ -109,5 +111,39 @@ sqlite3_int64 report_db_scenario(struct report_db *db, const struct script_scena
 void report_db_put_views(struct report_db *db);
 /* Sets the campaign's gaps, and marks the tallies whose seeds are missing. */
 void report_db_find_gaps(sqlite3 *handle, struct campaign *campaign);
+
+/* db_bugs.c: the catalogued bugs of the system's version, so that a report from the file shows what the
+ * first one did. Each is a row of the table `word`, of the kind "bug", with a JSON object. Scenarios with
+ * claims have them. */
+struct report_db;
+
+void report_db_put_bugs(struct report_db *db, const struct campaign_plan *plan);
+/* Adds each bug once, and skips malformed rows. */
+void report_db_read_bugs(sqlite3 *handle, struct script_bugs *bugs);
+
+/* db_conflicts.c: decides whether a results file may be merged into another. */
+/* Compares `db` with the attached database `other`, which was read from `path`. Needs the temporary
+ * tables `same` (scenarios in both) and `their_setting`. Returns true and sets `error` if they hold
+ * different campaigns of the same scenarios. */
+bool report_db_find_conflict(struct report_db *db, const char *path, char error[REPORT_TEXT_MAX]);
+
+/* db_diagnosis.c: the table `diagnosis`: what the last rows of a timeline say, and the names that the
+ * script has for its clients. Both are kept out of `event` and `script_row`, whose readers know only
+ * events and the clients' numbers. */
+/* Returns JSON that the caller frees, or NULL if the failure has neither reasons nor names. */
+char *report_db_diagnosis_encode(const struct campaign_failure *failure);
+/* Completes the timelines that have been loaded into the tally. A file from before 0.15.0 adds nothing. */
+void report_db_diagnosis_load(sqlite3 *handle, struct campaign_tally *tally);
+
+/* db_retries.c: the table `remembered`: the runs and samples that a campaign repeats beside its fresh
+ * seeds. A row is a range of one scenario's seeds. The results file keeps these rows so that `merge`,
+ * `report` and --resume can tell a repeated run from a fresh one without the night's memory. */
+#define REPORT_DB_REMEMBERED_TABLE                                                                           \
+    "CREATE TABLE IF NOT EXISTS main.remembered(scenario INTEGER, seed_first INTEGER, seed_last INTEGER,"    \
+    " is_sample INTEGER, PRIMARY KEY(scenario, seed_first, seed_last, is_sample)) WITHOUT ROWID;"
+
+void report_db_put_retries(struct report_db *db, const struct campaign_plan *plan);
+/* Returns NULL if the scenario repeats nothing. The result is for campaign_retries_free. */
+struct campaign_retries *report_db_read_retries(sqlite3 *handle, sqlite3_int64 scenario);
 
 #endif

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/export/export.h"
 
-#include "reports/export/export_forms.h"
 #include "reports/export/sequence.h"
 #include "sim/base/affixes.h"
 #include "sim/base/environment.h"

@@ -1,6 +1,6 @@
 /* CSV (RFC 4180): one row per event, with named fields. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/export/export_forms.h"
+#include "reports/export/export.h"
 #include "reports/spreadsheet.h"
 #include "reports/text.h"
 

@@ -10,7 +10,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/status.h"
 #include "core/wire/wire.h"
-#include "reports/export/export_forms.h"
+#include "reports/export/export.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/check/client/swap.h"

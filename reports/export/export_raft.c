@@ -10,7 +10,7 @@
  *
  * At the first step that it cannot express, the trace ends with a warning. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/export/export_forms.h"
+#include "reports/export/export.h"
 #include "reports/export/raft_trace.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/text.h"

@@ -1,7 +1,7 @@
 /* ShiViz's log format: a line "HOST {clock}", then the event. Simulator events have no cause on any
  * machine, so they get a host of their own. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/export/export_forms.h"
+#include "reports/export/export.h"
 #include "reports/flight.h"
 #include "reports/text.h"
 #include "sim/campaign/memory.h"

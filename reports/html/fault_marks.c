@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/html/fault_marks.h"
+#include "reports/html/html.h"
 
 #include "sim/campaign/timeline/row_kind.h"
 

@@ -6,7 +6,6 @@
 
 #include "reports/functions.h"
 #include "reports/html/html_experiments.h"
-#include "reports/html/html_locks.h"
 #include "reports/html/html_modes.h"
 #include "reports/html/html_runs.h"
 #include "reports/html/page_text.h"

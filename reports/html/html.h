@@ -3,10 +3,12 @@
 #ifndef REPORTS_HTML_HTML_H
 #define REPORTS_HTML_HTML_H
 
+#include "reports/run.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/verdicts/verdict.h"
 
 #include <stdio.h>
+#include <jansson.h>
 
 /* The CSS class: "good", "bad" or "open". */
 const char *report_html_class(enum campaign_verdict verdict);
@@ -55,5 +57,23 @@ void report_html_coverage(const struct campaign *campaign, FILE *out);
 
 /* Writes the provenance section. */
 void report_html_origin(const struct campaign *campaign, FILE *out);
+
+/* fault_marks.c: which events of a run are drawn as faults. The run's spans decide that, so the campaign's
+ * timeline and the run page agree. */
+/* The events' numbers, from a run's encoded activity; for json_decref. JSON null if it has none, as in the results of
+ * earlier releases. */
+json_t *report_fault_marks(const char *activity);
+/* "fault", "leader" or "mark", for a row of a failure's timeline. */
+const char *report_fault_marks_class(const json_t *marks, const struct campaign_event *row);
+
+/* html_locks.c: the table of a lock check on the campaign's page. */
+/* Writes nothing for a campaign without a lock check. */
+void report_html_locks(const struct campaign *campaign, FILE *out);
+
+/* page_source.c: where a run's page points: to the failing line of the scenario, and to the wrong replies. */
+/* {file, first, failing, lines}, where `failing` is 0 if no line is to blame; or null if the file cannot be read. */
+json_t *report_page_source(const struct report_run *run);
+/* A list of [client, time]: that client's first reply from that time on. */
+json_t *report_page_wrong_replies(const struct report_run *run);
 
 #endif

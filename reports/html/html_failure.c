@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/anomaly.h"
-#include "reports/html/fault_marks.h"
 #include "reports/html/html.h"
 #include "reports/html/html_modes.h"
 #include "reports/html/html_runs.h"

@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/html/html_locks.h"
-
 #include "reports/html/html.h"
 #include "reports/text.h"
 #include "sim/campaign/lock_table.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "reports/html/page_source.h"
+#include "reports/html/html.h"
 
 #include "reports/text.h"
 #include "sim/base/affixes.h"

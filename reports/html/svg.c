@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/svg.h"
 
-#include "reports/html/fault_marks.h"
+#include "reports/html/html.h"
 #include "reports/html/html_modes.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"

@@ -2,7 +2,6 @@
 #include "reports/plot/plot_axis.h"
 
 #include "reports/plot/plot_units.h"
-#include "reports/plot/tick_lines.h"
 
 #include <assert.h>
 #include <math.h>

@@ -38,4 +38,8 @@ void report_plot_quoted(FILE *out, const char *text);
 /* The same, with underscores as spaces. */
 void report_plot_name(FILE *out, const char *name);
 
+/* The room that the ticks of a figure's x axis need. */
+/* Categories with long names take turns on several lines. */
+unsigned report_axis_tick_lines(const struct report_axis *axis);
+
 #endif

@@ -2,7 +2,7 @@
 #include "reports/plot/plot_page.h"
 
 #include "reports/plot/plot_units.h"
-#include "reports/plot/tick_lines.h"
+#include "reports/plot/plot_axis.h"
 
 #include <string.h>
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/base/random_pin.h"
 
 #include "sim/base/pcg.h"
 

@@ -44,4 +44,8 @@ uint64_t sim_random_between(struct sim_random *random, uint64_t low, uint64_t hi
 /* True `ppm` times in a million. */
 bool sim_random_ppm(struct sim_random *random, uint32_t ppm);
 
+/* Lets one random stream continue a shared boot as another seed than the rest. */
+/* Like sim_random_diverge, whose next call ends this exception. */
+void sim_random_pin(const struct sim_random *random, uint64_t seed);
+
 #endif

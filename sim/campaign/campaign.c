@@ -11,8 +11,7 @@
 #include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/night/samples.h"
 #include "sim/campaign/recordings.h"
-#include "sim/campaign/rerun.h"
-#include "sim/campaign/selection.h"
+#include "sim/campaign/plan.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/stuck.h"
 #include "sim/campaign/time_left.h"
@@ -164,7 +163,7 @@ static void send_interim(const struct script_outcome *outcome)
 static bool must_repeat(const struct campaign_options *options, const struct campaign_unit *unit,
                         uint64_t seed)
 {
-    bool fuzzes_core = options->plan.core && sim_target_or_default(options->plan.target)->is_fuzzing;
+    bool fuzzes_core = options->plan.core && sim_target_or_default(options->plan.target)->choices.is_fuzzing;
     return options->verify || (fuzzes_core && seed == unit->seed_first && !options->plan.plant);
 }
 
@@ -574,7 +573,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
         campaign->paces[i] = (struct campaign_pace){.planned_count = planned_count_of(&campaign->plan, i)};
         campaign_tally_init(&campaign->tallies[i], &campaign->plan.units[i]);
         campaign_samples_begin(&campaign->tallies[i], campaign->plan.units[i].retries);
-        campaign->tallies[i].accepted = options->plan.target ? options->plan.target->checks.known : NULL;
+        campaign->tallies[i].accepted = options->plan.target ? options->plan.target->choices.checks.known : NULL;
         campaign->tallies[i].is_shard = options->plan.shard_count > 1;
         campaign->tallies[i].all = campaign->tallies;
         campaign->tallies[i].all_count = campaign->tally_count;

@@ -3,7 +3,7 @@
 #include "sim/campaign/confirm.h"
 
 #include "sim/base/memory.h"
-#include "sim/campaign/rerun.h"
+#include "sim/campaign/look.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
 #include "sim/script/lock_check/lock_check.h"
@@ -100,7 +100,7 @@ static void init_tally(struct campaign_tally *tally, const struct campaign_faile
     campaign_result_get(&result, base_buffer_view(&bytes));
 
     campaign_tally_init(tally, run->unit);
-    tally->accepted = script_file_target(run->unit->file)->checks.known;
+    tally->accepted = script_file_target(run->unit->file)->choices.checks.known;
     (void)campaign_tally_add(tally, run->unit->seed_first,
                              &result); /* The options select the rerun, not this seed. */
     assert(tally->known + tally->failure_count == 1);

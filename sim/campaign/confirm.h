@@ -16,7 +16,7 @@ struct campaign_failed_run {
 
 /* Runs the seed again, and makes the outcome "not judged" if the digests differ. A worker does so for its first
  * failures of each signature and for each shortest one, but never for a finding that --known accepts. `details` may be
- * NULL. Otherwise it is empty, and gets those of a confirmed failure (rerun.h). */
+ * NULL. Otherwise it is empty, and gets those of a confirmed failure (look.h). */
 void campaign_confirm_failure(const struct campaign_failed_run *run, struct base_buffer *details);
 /* Takes a failed run. Returns whether it is a row of a check, and this worker has seen its signature in an earlier row. */
 bool campaign_confirm_is_repeated(const struct campaign_unit *unit, const struct script_outcome *outcome);

@@ -46,10 +46,10 @@ static bool is_module(const struct campaign_plan *plan, const struct stat *file)
 
 static bool is_in_options(const struct campaign_plan_options *options, const struct stat *file)
 {
-    bool is_named = is_at(file, options->server) || is_at(file, options->cluster);
-    for (size_t slot = 0; slot < sizeof options->more_cluster_files / sizeof options->more_cluster_files[0];
+    bool is_named = is_at(file, options->server);
+    for (size_t slot = 0; slot < sizeof options->cluster / sizeof options->cluster[0];
          slot++) {
-        is_named |= is_at(file, options->more_cluster_files[slot]);
+        is_named |= is_at(file, options->cluster[slot]);
     }
     return is_named;
 }

@@ -5,7 +5,6 @@
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/part.h"
 #include "sim/campaign/recordings.h"
-#include "sim/campaign/rerun.h"
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/workers/pool.h"

@@ -87,7 +87,7 @@ static struct campaign_steps steps_of_failure(const struct campaign_plan_options
         tally->is_server && !is_difference && (is_violation || failure->event_count > 0 || is_hang);
 
     bool can_shrink = is_violation && !campaign_why_not_shrink(failure->finding);
-    bool is_shrink_first = can_shrink && sim_target_or_default(plan->target)->is_fuzzing;
+    bool is_shrink_first = can_shrink && sim_target_or_default(plan->target)->choices.is_fuzzing;
     if (is_shrink_first) {
         maybe_add_step(&steps, CAMPAIGN_STEP_SHRINK, "shrink");
     }

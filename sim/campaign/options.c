@@ -128,16 +128,8 @@ static char expected_exhaust[FAULT_NAMES_BYTES + 80];
 #define FIELD(field) LIST(field, 1)
 #define ARRAY(field) LIST(field, sizeof((struct campaign_plan_options){0}.field) / sizeof(const char *))
 
-_Static_assert(offsetof(struct campaign_plan_options, more_cluster_files) ==
-                   offsetof(struct campaign_plan_options, cluster) + sizeof(const char *),
-               "they form one list");
-_Static_assert(sizeof((struct campaign_plan_options){0}.more_cluster_files) ==
-                   (SIM_CLUSTER_FILES_MAX - 1) * sizeof(const char *),
+_Static_assert(sizeof((struct campaign_plan_options){0}.cluster) == SIM_CLUSTER_FILES_MAX * sizeof(const char *),
                "the list has a place for each file");
-_Static_assert(offsetof(struct campaign_plan_options, programs) ==
-                   offsetof(struct campaign_plan_options, known) +
-                       CAMPAIGN_KNOWN_FILES_MAX * sizeof(const char *),
-               "the files of --known form one list");
 
 static const struct campaign_option options[OPTION_COUNT] = {
 #define OPTION(row, word, users, ...) {.id = OPTION_##row, .name = word, .commands = users, __VA_ARGS__},

@@ -3,14 +3,12 @@
 
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
-#include "sim/campaign/blocks.h"
 #include "sim/campaign/claims.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
 #include "sim/campaign/ignored.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/night/retries.h"
-#include "sim/campaign/selection.h"
 #include "sim/campaign/sharding.h"
 #include "sim/campaign/turns.h"
 #include "sim/campaign/statistics/grid.h"
@@ -71,9 +69,9 @@ static bool is_kind_meant(const struct script_scenario *scenario, enum campaign_
 static bool is_meant(const struct script_scenario *scenario, const struct script_scenario *whole,
                      const struct campaign_plan_options *options)
 {
-    bool is_tagged = !options->tag || campaign_scenario_has_tag(scenario, options->tag);
-    for (size_t i = 0; i < sizeof options->more_tags / sizeof options->more_tags[0] && options->more_tags[i]; i++) {
-        is_tagged |= campaign_scenario_has_tag(scenario, options->more_tags[i]);
+    bool is_tagged = !options->tags[0];
+    for (size_t i = 0; i < sizeof options->tags / sizeof options->tags[0] && options->tags[i]; i++) {
+        is_tagged |= campaign_scenario_has_tag(scenario, options->tags[i]);
     }
     return (!options->filter || strstr(scenario->name, options->filter)) &&
            (!options->scenario || has_name(scenario, whole, options->scenario)) &&
@@ -267,7 +265,7 @@ static bool takes_turns(const struct campaign_plan *plan, const struct campaign_
 {
     /* Units can alternate seed by seed only if they have the same seeds, and a first boot has just one. */
     bool cannot_alternate = options->is_endless && options->first_boot;
-    bool wants_turns = sim_target_or_default(options->target)->is_fuzzing || cannot_alternate;
+    bool wants_turns = sim_target_or_default(options->target)->choices.is_fuzzing || cannot_alternate;
     return wants_turns && plan->unit_count > 1 && !options->exhaust;
 }
 
@@ -320,7 +318,7 @@ static void explain_nothing(const struct campaign_plan *plan, const struct campa
         const char *value;
     } said[] = {{"--scenario", options->scenario},
                 {"--filter", options->filter},
-                {"--tag", options->tag},
+                {"--tag", options->tags[0]},
                 {"--claim", options->claim}};
     for (size_t i = 0; i < sizeof said / sizeof said[0]; i++) {
         if (said[i].value) {
@@ -351,12 +349,12 @@ static bool is_tag_used(const struct campaign_plan *plan, const char *tag)
 
 static const char *find_unused_tag(const struct campaign_plan *plan, const struct campaign_plan_options *options)
 {
-    for (size_t i = 0; i < sizeof options->more_tags / sizeof options->more_tags[0] && options->more_tags[i]; i++) {
-        if (!is_tag_used(plan, options->more_tags[i])) {
-            return options->more_tags[i];
+    for (size_t i = 0; i < sizeof options->tags / sizeof options->tags[0] && options->tags[i]; i++) {
+        if (!is_tag_used(plan, options->tags[i])) {
+            return options->tags[i];
         }
     }
-    return options->tag && !is_tag_used(plan, options->tag) ? options->tag : NULL;
+    return NULL;
 }
 
 bool campaign_plan_has_units(const struct campaign_plan *plan, const struct campaign_plan_options *options,
@@ -401,7 +399,7 @@ bool campaign_plan_open(struct campaign_plan *plan, const struct campaign_plan_o
         is_good = add_first_boot(plan, options, error);
     }
     plan->unused_tag = find_unused_tag(plan, options);
-    if (is_good && plan->unused_tag && sim_target_or_default(options->target)->is_strict) {
+    if (is_good && plan->unused_tag && sim_target_or_default(options->target)->choices.is_strict) {
         (void)snprintf(error, SCRIPT_TEXT_MAX, "--tag: no scenario matches \"%s\"", plan->unused_tag);
         is_good = false;
     }

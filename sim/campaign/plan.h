@@ -29,7 +29,7 @@ struct campaign_plan_options {
     uint32_t param_count;
     const char *filter;   /* NULL, or a part of the scenario's name. */
     const char *scenario; /* NULL, or its whole name. */
-    const char *tag;      /* NULL, or one of its tags. */
+    const char *tags[16]; /* It has one of these. Each such list ends with NULL, unless it is full. */
     const char *claim;    /* NULL, or one of its claims. */
     bool has_seeds;       /* Else each scenario's own number, from 1. */
     uint64_t seed_first;
@@ -54,8 +54,7 @@ struct campaign_plan_options {
     const char *server_build;
     const char *branch; /* The arguments of replay's --branch and --without, for replay lines. */
     const char *without;
-    const char *known; /* The first argument of --known, or NULL. It takes effect through `target`. */
-    const char *more_known[7]; /* The others; the list ends with NULL, unless it is full. */
+    const char *known[8]; /* --known. It takes effect through `target`. */
     const char *programs[32]; /* --program, --mount and --faults, for applications. */
     const char *mounts[16];
     const char *faults;
@@ -69,12 +68,10 @@ struct campaign_plan_options {
     const char *exhaust; /* The argument of --exhaust, or NULL. */
     const char *server_config; /* The argument of --server-config, or NULL. */
     const char *strict;        /* "" with --strict, else NULL. It takes effect through `target`. */
-    const char *more_tags[15]; /* Alternatives to `tag`; the list ends with NULL, unless it is full. */
     const char *login;          /* The argument of --login, or NULL. */
     const char *cluster_domain; /* The argument of --cluster-domain, or NULL. */
     const char *native;        /* "" with --native, and otherwise NULL. */
-    const char *cluster;       /* The first argument of --cluster, or NULL. It takes effect through `target`. */
-    const char *more_cluster_files[15]; /* The others; the list ends with NULL, unless it is full. */
+    const char *cluster[16];   /* --cluster. It takes effect through `target`. */
     const char *workspaces[64]; /* --workspace, for applications. */
     const char *base_binaries[8];       /* --base-binary. It takes effect through `target`. */
     const char *first_start; /* NULL, or a file whose first scenario `fuzz` runs as trials of --exhaust. */
@@ -138,5 +135,32 @@ void campaign_plan_release(struct campaign_plan *plan);
 void campaign_plan_task(const struct campaign_plan *plan, uint64_t task, size_t *unit, uint64_t *seed);
 /* The task that a seed of a unit is; false: it is none of this shard's. */
 bool campaign_plan_find(const struct campaign_plan *plan, size_t unit, uint64_t seed, uint64_t *task);
+
+/* Applies --filter and --scenario to the scenarios that `fuzz` adds after it has read the command's files. */
+/* As their files name them. A selection is applied before those are read, since reading one may boot a cluster. */
+#define CAMPAIGN_SNAPSHOTS_NAME "swarm: snapshots of a server"
+#define CAMPAIGN_MEMBERSHIP_NAME "swarm: membership of a server"
+#define CAMPAIGN_FIRST_START_NAME "a cluster starts"
+#define CAMPAIGN_FIRST_BOOT_NAME "the first boot"
+#define CAMPAIGN_EPISODES_NAME "swarm: episodes"
+/* Ends the name of a sample of trials, after that of the scenario which it samples. */
+#define CAMPAIGN_SAMPLE_SUFFIX ", with a crash at a step"
+
+enum { CAMPAIGN_ADDING_SEEDS_MIN = 10 }; /* A shorter campaign is a first look, or a replay. */
+
+/* Whether those two options select a scenario of this name. */
+bool campaign_selects_name(const struct campaign_plan_options *options, const char *name);
+/* Likewise for that scenario's sample. The scenario's own name selects its sample too. */
+bool campaign_selects_sample_of(const struct campaign_plan_options *options, const char *name);
+/* The unit that a scenario would have without those two options. Returns false if another option leaves it out. */
+bool campaign_unit_of(const struct script_file *file, const struct script_scenario *scenario,
+                      const struct campaign_plan_options *options, struct campaign_unit *unit);
+
+/* As campaign_plan_init, but the plan may have no unit yet. */
+bool campaign_plan_open(struct campaign_plan *plan, const struct campaign_plan_options *options,
+                        char error[SCRIPT_TEXT_MAX]);
+/* Returns false, and says why, if the plan has no unit. */
+bool campaign_plan_has_units(const struct campaign_plan *plan, const struct campaign_plan_options *options,
+                             char error[SCRIPT_TEXT_MAX]);
 
 #endif

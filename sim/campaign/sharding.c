@@ -2,7 +2,6 @@
 #include "sim/campaign/sharding.h"
 
 #include "sim/base/memory.h"
-#include "sim/campaign/blocks.h"
 
 #include <assert.h>
 #include <stdlib.h>

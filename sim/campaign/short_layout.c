@@ -44,7 +44,7 @@ static enum added_faults added_faults(const struct campaign_plan_options *option
     if (has_faults && has_applications) {
         return ADDS_RANDOM;
     }
-    if (!has_faults && !sim_target_or_default(options->target)->is_fuzzing) {
+    if (!has_faults && !sim_target_or_default(options->target)->choices.is_fuzzing) {
         return ADDS_NONE;
     }
 
@@ -89,7 +89,7 @@ static const char *method_of(const struct campaign_plan_options *options, const 
     if (added != ADDS_NONE) {
         return added == ADDS_RANDOM ? ", with random faults" : "";
     }
-    return sim_target_or_default(options->target)->is_fuzzing
+    return sim_target_or_default(options->target)->choices.is_fuzzing
                ? ", as written (to add random faults, call c:nemesis)"
                : ", as written";
 }
@@ -120,7 +120,7 @@ void campaign_short_print_subject(struct campaign_printer *printer,
         fprintf(printer->out, "%zu scenarios of %zu files", plan->unit_count, file_count);
     }
     const char *system = options->core ? options->core : sim_target_or_default(options->target)->name;
-    const struct script_comparison *comparison = sim_target_or_default(options->target)->comparison;
+    const struct script_comparison *comparison = sim_target_or_default(options->target)->choices.comparison;
     char heading[CAMPAIGN_HEADING_BYTES];
     campaign_heading(system, campaign_shared_quorums(options, plan), heading);
     fprintf(printer->out, " on %s%s%s", heading, campaign_plan_is_native(options) ? " and real Linux" : "",
@@ -196,7 +196,7 @@ bool campaign_short_is_left_to_table(const struct campaign *campaign, const stru
 bool campaign_short_omits(const struct campaign_printer *printer, const struct campaign *campaign,
                           const struct campaign_tally *tally)
 {
-    bool is_answered = printer->is_brief && campaign->options->plan.cluster && misses_only_objectives(tally);
+    bool is_answered = printer->is_brief && campaign->options->plan.cluster[0] && misses_only_objectives(tally);
     bool was_interrupted =
         campaign->plan.takes_turns && campaign->is_enough && tally->is_incomplete &&
         campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD; /* By another one's failure. */
@@ -318,7 +318,7 @@ static bool needs_list_of_findings(const struct campaign *campaign)
     free(all);
 
     const struct campaign_plan_options *plan = &campaign->options->plan;
-    return (count > 1 && !wants_one_lock_failure(campaign)) || is_catalogued || plan->known ||
+    return (count > 1 && !wants_one_lock_failure(campaign)) || is_catalogued || plan->known[0] ||
            plan->base_binaries[0];
 }
 

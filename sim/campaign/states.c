@@ -2,7 +2,7 @@
 #include "sim/campaign/states.h"
 
 #include "sim/campaign/evidence.h"
-#include "sim/check/states.h"
+#include "sim/check/limits.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* The rare states (sim/check/states.h) that a campaign's runs have reached. */
+/* The rare states (sim/check/limits.h) that a campaign's runs have reached. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_STATES_H
 #define SIM_CAMPAIGN_STATES_H

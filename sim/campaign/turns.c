@@ -2,7 +2,7 @@
 #include "sim/campaign/turns.h"
 
 #include "sim/base/affixes.h"
-#include "sim/campaign/blocks.h"
+#include "sim/campaign/sharding.h"
 #include "sim/campaign/tags.h"
 
 #include <assert.h>

@@ -6,7 +6,6 @@
 #include "sim/check/evidence.h"
 #include "sim/check/signature.h"
 #include "sim/check/state.h"
-#include "sim/check/states.h"
 #include "sim/base/utf8.h"
 #include "sim/check/verdict.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/added_programs.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/campaign/print.h"
 #include "sim/server/apps/executions.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/cmd/base_build.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/campaign/run_options.h"
 #include "sim/drivers/drivers.h"
@@ -162,8 +162,8 @@ bool cmd_base_build_open(struct cmd_plan *plan, const char *command)
             command);
     }
 
-    plan->choices.comparison = &comparison;
-    cmd_choices_apply(&plan->choices, base);
+    plan->target.choices.comparison = &comparison;
+    base->choices = plan->target.choices;
     comparison = (struct script_comparison){.targets = {[SCRIPT_BASE] = base, [SCRIPT_NEW] = &plan->target},
                                             .shrink_ns = plan->shrink_ns,
                                             .settings = describe_settings(&plan->options, server.faultline),

@@ -11,7 +11,6 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/cmd/bench_compare.h"
-#include "sim/cmd/bench_description.h"
 #include "sim/cmd/bench_scale.h"
 #include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"

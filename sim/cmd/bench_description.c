@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/bench_description.h"
-
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/pack.h"
 

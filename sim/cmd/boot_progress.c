@@ -1,7 +1,7 @@
 /* A terminal has one line, which is redrawn. A pipe gets its first line sooner than a campaign's, since the command has
  * printed nothing yet. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/boot_progress.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/campaign/progress.h"
 #include "sim/campaign/workers/pool.h"

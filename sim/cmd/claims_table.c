@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/claims_table.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/modes/print.h"

@@ -78,8 +78,8 @@ bool cmd_cluster_files_add(struct campaign_plan_options *options, const char *pa
     static const char *chosen; /* Unlike a user's --server-config, another file may replace it. */
     const char *first = options->server_config;
     if (cmd_file_kind_of(path) != CMD_FILE_CONFIGURATION) {
-        if (options->cluster == first && !options->more_cluster_files[0]) {
-            options->cluster = NULL;
+        if (options->cluster[0] == first && !options->cluster[1]) {
+            options->cluster[0] = NULL;
         }
         return campaign_run_option_add(option, options, path);
     }
@@ -94,8 +94,8 @@ bool cmd_cluster_files_add(struct campaign_plan_options *options, const char *pa
     chosen = first ? chosen : path;
     options->server_config = first ? first : path;
     added_configuration = options->server_config;
-    if (!options->cluster) {
-        options->cluster = options->server_config;
+    if (!options->cluster[0]) {
+        options->cluster[0] = options->server_config;
     }
     return true;
 }

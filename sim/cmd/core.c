@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
 #include "sim/cmd/cmd.h"
-#include "sim/cmd/core_checks.h"
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/plan.h"
-#include "sim/cmd/skeleton.h"
 #include "sim/guest/library/interpose.h"
 #include "sim/guest/load.h"
 #include "sim/target/target.h"

@@ -2,8 +2,6 @@
  * arrive in the order of the checks. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/cmd/core_checks.h"
-
 #include "reports/report.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/command_line.h"

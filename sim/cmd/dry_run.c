@@ -66,7 +66,7 @@ void cmd_make_dry_run(const struct campaign_plan_options *options, struct cmd_dr
         return;
     }
     target->is_trial = true;
-    target->faults = plan->faults;
+    target->choices.faults = plan->faults;
     plan->target = target;
     struct campaign campaign;
     char error[SCRIPT_TEXT_MAX];

@@ -16,7 +16,6 @@
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/cmd.h"
-#include "sim/cmd/explain_functions.h"
 #include "sim/cmd/file.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/last.h"

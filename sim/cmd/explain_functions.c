@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/explain_functions.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/base/memory.h"
 #include "sim/campaign/workers/stop.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/faults.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/base/console.h"
 #include "sim/cmd/manual_pages.h"

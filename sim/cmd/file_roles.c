@@ -1,7 +1,7 @@
 /* Each option's row has its role. Files that these inputs name in turn are noted where they are read. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/cmd/file_roles.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"

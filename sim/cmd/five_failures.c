@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/five_failures.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/cmd/find.h"
 
@@ -49,7 +49,7 @@ void cmd_choose_five_failures(struct run *run, struct cmd_line *line)
         return;
     }
 
-    if (line->word_count == 0 && !options->cluster && !has_stored_path) {
+    if (line->word_count == 0 && !options->cluster[0] && !has_stored_path) {
         line->words[line->word_count++] = cmd_find_scenarios(default_path(run));
         if (!options->server && quick == options->param_count) {
             (void)cmd_plan_set(&run->plan, OPTION_PARAM, "quick=true");
@@ -58,7 +58,7 @@ void cmd_choose_five_failures(struct run *run, struct cmd_line *line)
     }
 
     /* A selection is from the folder that the user has named, except in the command of scenarios/run.sh. */
-    bool has_selection = options->filter || options->scenario || options->tag;
+    bool has_selection = options->filter || options->scenario || options->tags[0];
     bool wants_both = run->printer.is_brief && run->printer.with_claims;
     if (line->word_count == 0 || !options->server || (has_selection && !wants_both)) {
         return;

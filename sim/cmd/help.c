@@ -5,8 +5,6 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/help_api.h"
-#include "sim/cmd/help_page.h"
-#include "sim/cmd/help_search.h"
 #include "sim/cmd/manual.h"
 #include "sim/cmd/usage.h"
 #include "sim/script/define.h"

@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/help_page.h"
-
 #include "sim/base/affixes.h"
 #include "sim/base/console.h"
 #include "sim/campaign/text_stream.h"

@@ -1,13 +1,9 @@
 /* SQLite's full-text search stems the words and ranks by BM25. Its index is built in memory for each search. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/help_search.h"
-
 #include "sim/base/console.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cmd.h"
-#include "sim/cmd/faults.h"
 #include "sim/cmd/find.h"
-#include "sim/cmd/help_terms.h"
 #include "sim/cmd/manual_pages.h"
 #include "sim/script/script.h"
 

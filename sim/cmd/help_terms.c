@@ -1,12 +1,10 @@
 /* Defines a term for a user who has met it on the console. The checkers' table and the manual's glossary own the
  * definitions, so this file has none. Only a whole term matches, in any case; help_search.c finds related text. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/help_terms.h"
-
 #include "sim/base/console.h"
 #include "sim/base/text.h"
 #include "sim/check/check.h"
-#include "sim/cmd/help_page.h"
+#include "sim/cmd/cmd.h"
 #include "sim/cmd/manual_pages.h"
 
 #include <string.h>

@@ -10,7 +10,6 @@
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
-#include "sim/cmd/init_description.h"
 #include "sim/cmd/init_examples.h"
 #include "sim/cmd/init_offers.h"
 #include "sim/cmd/workflow.h"
@@ -614,7 +613,7 @@ static bool begin_project(struct init *init)
 
 static bool begin(struct init *init)
 {
-    bool has_target = init->server || init->deployment || init->cluster.cluster;
+    bool has_target = init->server || init->deployment || init->cluster.cluster[0];
     if ((init->core && (has_target || init->example)) || (init->core_options && !init->core)) {
         fprintf(
             stderr,
@@ -622,22 +621,22 @@ static bool begin(struct init *init)
         return false;
     }
     bool is_example_for_server = init->example && init->example->has_scenarios && !init->deployment &&
-                                 !init->cluster.cluster && !init->has_ci;
+                                 !init->cluster.cluster[0] && !init->has_ci;
     if (init->example && has_target && !is_example_for_server) {
         fprintf(stderr, "faultline init: found --example and a system of your own, expected one of them\n");
         return false;
     }
-    if (init->shard_count > 0 && (init->example || init->cluster.cluster)) {
+    if (init->shard_count > 0 && (init->example || init->cluster.cluster[0])) {
         fprintf(stderr, "faultline init: --shards: expected a project of scenarios, or a --deployment\n");
         return false;
     }
 
     /* An example or a description would not work as printed among other files of its names. */
-    init->keeps_files = init->has_ci || !(init->example || init->cluster.cluster);
+    init->keeps_files = init->has_ci || !(init->example || init->cluster.cluster[0]);
     if (init->example) {
         return begin_example(init);
     }
-    if (init->cluster.cluster) {
+    if (init->cluster.cluster[0]) {
         return begin_cluster(init);
     }
     return init->deployment ? begin_deployment(init) : begin_project(init);

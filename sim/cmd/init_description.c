@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
-#include "sim/cmd/init_description.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/run_options.h"
@@ -8,7 +8,7 @@
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/file_kind.h"
-#include "sim/etcd/config/core.h"
+#include "sim/etcd/config/config.h"
 #include "sim/script/cluster/evidence.h"
 #include "sim/server/server.h"
 

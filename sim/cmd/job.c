@@ -10,15 +10,13 @@
  * only its merge: a branch's fix must not make the default branch forget its failure. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/cmd/job.h"
-
 #include "reports/db/db_request.h"
 #include "sim/base/affixes.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/files.h"
 #include "sim/campaign/night/remembered.h"
 #include "sim/campaign/print.h"
-#include "sim/campaign/selection.h"
+#include "sim/campaign/plan.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/turns.h"
 #include "sim/cmd/cmd.h"

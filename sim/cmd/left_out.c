@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/left_out.h"
+#include "sim/cmd/cmd.h"
 
-#include "sim/campaign/selection.h"
+#include "sim/campaign/plan.h"
 #include "sim/drivers/drivers.h"
 #include "sim/script/run/posix_run.h"
 #include "sim/target/hooks.h"
@@ -30,7 +30,7 @@ static const char *find_narrowing_option(const struct campaign_plan_options *opt
     } candidates[] = {
         {"--param", cmd_has_own_parameters(options)},
         {"--faults", options->faults && strcmp(options->faults, "all") != 0},
-        {"--cluster", options->cluster != NULL},
+        {"--cluster", options->cluster[0] != NULL},
         {"--native", options->native != NULL},
         {"--plant", options->plant != NULL},
         {"--exhaust", options->exhaust != NULL},

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "reports/origin_changes.h"
+#include "reports/origin.h"
 #include "sim/base/console_filter.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/nearest.h"
@@ -8,7 +8,6 @@
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/commit.h"
-#include "sim/cmd/start.h"
 #include "sim/script/diagnostics/run_warnings.h"
 
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/merging.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/base/environment.h"
 #include "sim/campaign/print.h"

@@ -59,7 +59,7 @@ bool cmd_native_begin(struct cmd_plan *plan, const char *command)
 {
     char error[SERVER_ERROR_MAX];
     assert(plan->options.target == &plan->target);
-    if (plan->target.checks.named & CHECK_BIT(PERSISTED)) {
+    if (plan->target.choices.checks.named & CHECK_BIT(PERSISTED)) {
         return refuse(command, "",
                       "the checker persisted needs the simulation, which observes writes to files");
     }

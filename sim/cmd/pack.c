@@ -3,7 +3,6 @@
 #include "sim/cmd/pack.h"
 
 #include "sim/cmd/cmd.h"
-#include "sim/cmd/start.h"
 
 #include <fcntl.h>
 #include <ftw.h>

@@ -25,13 +25,9 @@ static bool set_tag(void *target, const char *value)
 {
     struct cmd_plan *plan = target;
     struct campaign_plan_options *options = &plan->options;
-    if (!options->tag || strcmp(options->tag, value) == 0) {
-        options->tag = value;
-        return true;
-    }
-    for (size_t i = 0; i < sizeof options->more_tags / sizeof options->more_tags[0]; i++) {
-        if (!options->more_tags[i] || strcmp(options->more_tags[i], value) == 0) {
-            options->more_tags[i] = value;
+    for (size_t i = 0; i < sizeof options->tags / sizeof options->tags[0]; i++) {
+        if (!options->tags[i] || strcmp(options->tags[i], value) == 0) {
+            options->tags[i] = value;
             return true;
         }
     }
@@ -123,7 +119,7 @@ static bool set_cluster(void *target, const char *value)
 static bool set_server_config(void *target, const char *value)
 {
     struct campaign_plan_options *options = &((struct cmd_plan *)target)->options;
-    bool is_from_cluster = options->cluster && options->server_config && strcmp(options->server_config, value) == 0;
+    bool is_from_cluster = options->cluster[0] && options->server_config && strcmp(options->server_config, value) == 0;
     return is_from_cluster || campaign_run_option_add(campaign_option(OPTION_SERVER_CONFIG), options, value);
 }
 

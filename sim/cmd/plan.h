@@ -11,18 +11,6 @@
 
 enum { CMD_PARAMS_MAX = 64, CMD_FOLDER_MAX = 1024 };
 
-/* What the command line chooses for every target of a run: the system under test, and the base of a comparison. */
-struct cmd_choices {
-    struct check_selection checks;
-    const char *faults;
-    const char *quorums;
-    bool is_fuzzing;
-    bool is_strict;
-    const char *description;
-    const struct sim_cluster_files *cluster_files;
-    const struct script_comparison *comparison;
-};
-
 /* Zero-initialise. A target of options begins with it. */
 struct cmd_plan {
     struct campaign_plan_options options;
@@ -36,7 +24,6 @@ struct cmd_plan {
     uint64_t seed_ns;       /* --seed-time; 0: the default. */
     uint64_t shrink_ns; /* The --time of shrink; 0 for other commands. */
     struct report_costs costs;
-    struct cmd_choices choices;
     struct sim_target target; /* A copy of the opened target, with those choices. */
 };
 
@@ -55,7 +42,6 @@ const char *cmd_find_driver(const char *server);
 /* Members run on the core that was named, if one was. false: it cannot, and standard error says
  * why. */
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command);
-void cmd_choices_apply(const struct cmd_choices *choices, struct sim_target *target);
 /* For server_open; borrows from `options`. The name is NULL if there is no such driver. */
 struct server_options cmd_server_options(const struct campaign_plan_options *options);
 /* Learn which shard this is and how they are dealt, where that was left to the environment and a

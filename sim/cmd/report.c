@@ -27,7 +27,6 @@
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/night.h"
 #include "sim/cmd/plan.h"
-#include "sim/cmd/summary.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -29,9 +29,8 @@ static void add_selection(struct campaign_command *command, const struct campaig
     }
 
     add_if(command, OPTION_FILTER, plan->filter);
-    add_if(command, OPTION_TAG, plan->tag);
-    for (size_t i = 0; i < sizeof plan->more_tags / sizeof plan->more_tags[0]; i++) {
-        add_if(command, OPTION_TAG, plan->more_tags[i]);
+    for (size_t i = 0; i < sizeof plan->tags / sizeof plan->tags[0]; i++) {
+        add_if(command, OPTION_TAG, plan->tags[i]);
     }
     add_if(command, OPTION_CLAIM, plan->claim);
     add_if(command, OPTION_SCENARIO, plan->scenario);

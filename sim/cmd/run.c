@@ -11,7 +11,7 @@
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/modes/changes.h"
 #include "sim/campaign/run_options.h"
-#include "sim/campaign/selection.h"
+#include "sim/campaign/plan.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/tags.h"
 #include "sim/campaign/text.h"
@@ -22,16 +22,12 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/find.h"
-#include "sim/cmd/five_failures.h"
 #include "sim/cmd/folder.h"
 #include "sim/cmd/guesses.h"
 #include "sim/cmd/last.h"
-#include "sim/cmd/left_out.h"
 #include "sim/cmd/native.h"
 #include "sim/cmd/request.h"
 #include "sim/cmd/server_checks.h"
-#include "sim/cmd/summary.h"
-#include "sim/cmd/sweep_changes.h"
 #include "sim/cmd/sweep_files.h"
 #include "sim/drivers/drivers.h"
 #include "sim/script/diagnostics/run_warnings.h"
@@ -227,7 +223,7 @@ static void on_progress(void *context, const struct campaign *campaign)
 
 static bool has_default_scenarios(const struct run *run)
 {
-    return run->command->folder || run->plan.options.cluster;
+    return run->command->folder || run->plan.options.cluster[0];
 }
 
 /* Defaults, and what follows from what was said. */
@@ -263,7 +259,7 @@ static bool runs_default_server_fuzzer(const struct run *run)
     const struct campaign_plan_options *plan = &run->plan.options;
     bool has_usual_faults = !plan->faults || strcmp(plan->faults, "all") == 0;
     return run->command->folder && plan->server && has_usual_faults && !cmd_has_own_parameters(plan) &&
-           !plan->cluster && run->runs_default_scenarios;
+           !plan->cluster[0] && run->runs_default_scenarios;
 }
 
 static void note_left_out(const struct run *run, const struct campaign_plan *plan)
@@ -281,7 +277,7 @@ static bool runs_episodes(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
     bool is_default = run->command->folder && plan->server && run->runs_etcd_fuzzer;
-    return is_default && !plan->cluster && !plan->compose && !plan->plant && !plan->exhaust;
+    return is_default && !plan->cluster[0] && !plan->compose && !plan->plant && !plan->exhaust;
 }
 
 /* A file that cannot be read gets its error later. */
@@ -305,7 +301,7 @@ static bool has_scenario_of_whole_server(const struct campaign_plan_options *opt
 static bool tests_whole_server(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    bool has_selection = !campaign_selects_name(plan, CAMPAIGN_FIRST_BOOT_NAME) || plan->tag || plan->claim;
+    bool has_selection = !campaign_selects_name(plan, CAMPAIGN_FIRST_BOOT_NAME) || plan->tags[0] || plan->claim;
     bool is_ordinary = !plan->native && !plan->plant && !plan->exhaust && !plan->base_binaries[0];
     if (has_selection || !is_ordinary) {
         return false;
@@ -447,7 +443,7 @@ static bool open_target(struct run *run)
 static bool sweeps_description(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    return run->command->kind == CAMPAIGN_EXPERIMENTS && plan->cluster && run->runs_default_scenarios;
+    return run->command->kind == CAMPAIGN_EXPERIMENTS && plan->cluster[0] && run->runs_default_scenarios;
 }
 
 static bool run_until_settled(struct run *run, struct campaign *campaign, char error[SCRIPT_TEXT_MAX])
@@ -695,7 +691,7 @@ static int start(struct cmd_line *line, const struct command *command)
     if (is_read && command->kind == CAMPAIGN_SCENARIOS && !command->folder) {
         cmd_choose_five_failures(run, line);
     }
-    if (line->word_count == 0 && run->plan.options.cluster && !command->folder) {
+    if (line->word_count == 0 && run->plan.options.cluster[0] && !command->folder) {
         run->printer.is_brief |= command->kind == CAMPAIGN_SCENARIOS;
     }
     if (is_read && cmd_named(command->name)->adds_faults) {

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/run.h"
 
-#include "sim/cmd/boot_progress.h"
+#include "sim/cmd/cmd.h"
 
 static bool set_quiet(void *target, const char *value)
 {

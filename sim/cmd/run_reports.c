@@ -14,11 +14,9 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/workers/stop.h"
-#include "sim/cmd/claims_table.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/coverage.h"
 #include "sim/cmd/last.h"
-#include "sim/cmd/summary.h"
 #include "sim/script/catalogue/catalogue.h"
 
 #include <errno.h>

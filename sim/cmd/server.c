@@ -9,7 +9,6 @@
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/server_checks.h"
-#include "sim/cmd/server_get.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -157,7 +157,7 @@ static bool has_known_finding(const struct suite *suite, const struct script_sce
     const struct sim_target *target = suite->plan->target;
     const struct check_subject subject = {check->name, check->file, target->name};
     return suite->is_first_boot && outcome->verdict == SCRIPT_VIOLATED && outcome->finding &&
-           check_known_accepts(target->checks.known, outcome->finding, &subject);
+           check_known_accepts(target->choices.checks.known, outcome->finding, &subject);
 }
 
 /* Runs the seed twice. Prints a line unless the check holds. */
@@ -311,8 +311,8 @@ bool cmd_plan_add_suspect_boot(struct cmd_plan *plan, const char *command)
         return false;
     }
 
-    cmd_choices_apply(&plan->choices, target);
-    target->is_fuzzing = false;
+    target->choices = plan->target.choices;
+    target->choices.is_fuzzing = false;
     script_catalogue_share(target);
     plan->options.first_boot = cmd_find_scenarios("servers/first-boot.lua");
     plan->options.first_boot_target = target;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/cmd/server_get.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/cmd/embedded.h"
 #include "sim/server/host/cache.h"

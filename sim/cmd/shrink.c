@@ -357,9 +357,9 @@ static bool shrink_in_place(struct shrinking *shrinking, const struct campaign_u
                                                .param_count = plan->param_count};
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome;
-    shrinking->plan.target.is_strict = shrinking->is_strict; /* Only a strict run can miss an estimate. */
+    shrinking->plan.target.choices.is_strict = shrinking->is_strict; /* Only a strict run can miss an estimate. */
     script_run(unit->file, unit->scenario->number, &options, &worlds, &outcome);
-    shrinking->plan.target.is_strict = false;
+    shrinking->plan.target.choices.is_strict = false;
 
     const char *obstacle = outcome.verdict == SCRIPT_VIOLATED ? campaign_why_not_shrink(outcome.finding) : NULL;
     bool is_difference = outcome.verdict == SCRIPT_VIOLATED && script_is_difference(outcome.finding);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/cmd/skeleton.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/cmd/embedded.h"
 

@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/start.h"
-
 #include "sim/cmd/cluster_files.h"
-#include "sim/cmd/file_roles.h"
+#include "sim/cmd/cmd.h"
 #include "sim/cmd/last.h"
-#include "sim/cmd/merging.h"
 #include "sim/cmd/usage.h"
 
 static int run_without_options(const struct cmd *command, struct cmd_line *line, int count,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/summary.h"
+#include "sim/cmd/cmd.h"
 
 #include "reports/regressions.h"
 #include "reports/text.h"

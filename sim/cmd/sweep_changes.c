@@ -7,7 +7,7 @@
  * The reported campaign then runs the single changes and the chosen combinations on all seeds. The pilots are
  * deterministic, so a resumed sweep and each shard arrive at the same plan. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/cmd/sweep_changes.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/campaign/modes/changes.h"
 

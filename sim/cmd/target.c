@@ -8,8 +8,6 @@
 #include "sim/campaign/known.h"
 #include "sim/campaign/run_options.h"
 #include "sim/check/signature.h"
-#include "sim/cmd/base_build.h"
-#include "sim/cmd/boot_progress.h"
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/commit.h"
@@ -19,7 +17,7 @@
 #include "sim/cmd/guesses.h"
 #include "sim/cmd/native.h"
 #include "sim/drivers/drivers.h"
-#include "sim/etcd/config/core.h"
+#include "sim/etcd/config/config.h"
 #include "sim/etcd/log_line.h"
 #include "sim/etcd/release.h"
 #include "sim/guest/load.h"
@@ -266,28 +264,15 @@ static bool open_target(struct cmd_plan *plan, const char *command)
     return opened != NULL;
 }
 
-void cmd_choices_apply(const struct cmd_choices *choices, struct sim_target *target)
-{
-    target->checks = choices->checks;
-    target->faults = choices->faults;
-    target->given_quorums = choices->quorums;
-    target->is_fuzzing = choices->is_fuzzing;
-    target->is_strict = choices->is_strict;
-    target->description = choices->description;
-    target->cluster_files = choices->cluster_files;
-    target->comparison = choices->comparison;
-}
-
 static bool select_checks(struct cmd_plan *plan, const char *command)
 {
     char text[CAMPAIGN_CHECKERS_TEXT_MAX];
     struct sim_target *target = &plan->target;
-    if (!check_selection_parse(plan->options.checks, &plan->choices.checks, text, sizeof text)) {
+    if (!check_selection_parse(plan->options.checks, &plan->target.choices.checks, text, sizeof text)) {
         fprintf(stderr, "faultline %s: --checks: %s\n", command, text);
         return false;
     }
-    cmd_choices_apply(&plan->choices, target);
-    uint64_t unsupported = target->checks.named & sim_target_checkers(target).unsupported;
+    uint64_t unsupported = target->choices.checks.named & sim_target_checkers(target).unsupported;
     if (unsupported != 0) {
         fprintf(stderr, "faultline %s: --checks: %s cannot run on %s (see faultline list --checks)\n",
                 command, campaign_checkers_names(unsupported, text), target->name);
@@ -332,7 +317,7 @@ static bool accept_known(struct cmd_plan *plan, const char *command)
                 command, sim_target_or_default(plan->options.target)->name);
         return false;
     }
-    plan->choices.checks.known = &known;
+    plan->target.choices.checks.known = &known;
     return true;
 }
 
@@ -384,7 +369,7 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
     if (!etcd_configure_core(plan->options.server_config, &config, error)) {
         cmd_cluster_files_name_option(plan->options.server_config, error);
         fprintf(stderr, "faultline %s: %s\n", command, error);
-        if (plan->options.cluster) {
+        if (plan->options.cluster[0]) {
             fputs("  --cluster reads a file as a configuration unless it is a metrics file, a log, a "
                   "snapshot or "
                   "Lua\n",
@@ -411,8 +396,8 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
 static bool describe_cluster(struct cmd_plan *plan, const char *command)
 {
     static struct sim_cluster_files files; /* Lives as long as the target. */
-    plan->choices.cluster_files = &files;
-    return cmd_cluster_files_sort(&plan->options, &files, &plan->choices.description, command);
+    plan->target.choices.cluster_files = &files;
+    return cmd_cluster_files_sort(&plan->options, &files, &plan->target.choices.description, command);
 }
 
 bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
@@ -433,20 +418,18 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
         target->preemption->given = plan->marks;
     }
     bool has_no_faults = options->faults && strcmp(options->faults, "none") == 0;
-    plan->choices = (struct cmd_choices){.checks = target->checks,
+    target->choices = (struct sim_choices){.checks = target->choices.checks,
                                          .faults = options->faults,
                                          .quorums = options->quorums,
                                          .is_fuzzing = row->adds_faults && !has_no_faults,
                                          .is_strict = options->strict != NULL};
 
-    bool is_good = (!options->server_config || options->server || configure_core(plan, command)) &&
-                   (!options->cluster || describe_cluster(plan, command)) &&
+    return (!options->server_config || options->server || configure_core(plan, command)) &&
+                   (!options->cluster[0] || describe_cluster(plan, command)) &&
                    accept_quorums(options->quorums, target, command) &&
                    (!options->checks || select_checks(plan, command)) &&
-                   (!options->known || accept_known(plan, command)) &&
+                   (!options->known[0] || accept_known(plan, command)) &&
                    (!options->exhaust || select_trial(plan, command)) &&
                    (!options->plant || select_plants(plan, command)) &&
                    (!options->base_binaries[0] || cmd_base_build_open(plan, command));
-    cmd_choices_apply(&plan->choices, target);
-    return is_good;
 }

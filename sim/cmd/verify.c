@@ -3,14 +3,13 @@
 #define _XOPEN_SOURCE 700 /* realpath */
 #include "reports/bundle.h"
 #include "reports/bundle_files.h"
-#include "reports/origin_changes.h"
+#include "reports/origin.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/folder.h"
 #include "sim/cmd/pack.h"
 #include "sim/cmd/plan.h"
-#include "sim/cmd/verify_command.h"
 #include "sim/image/folder_archive.h"
 
 #include <dirent.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/cmd/verify_command.h"
+#include "sim/cmd/cmd.h"
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"

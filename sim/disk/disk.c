@@ -25,7 +25,6 @@
 #include "sim/disk/bandwidth.h"
 #include "sim/disk/observer.h"
 #include "sim/disk/posix.h"
-#include "sim/disk/stall.h"
 #include "sim/disk/state.h"
 #include "sim/disk/strict_state.h"
 #include "sim/disk/volumes.h"

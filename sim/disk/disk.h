@@ -186,4 +186,10 @@ bool sim_disk_is_busy(const struct sim_disk *disk);   /* Something is under way.
 /* The name of a file, for texts; "" when it has none. */
 const char *sim_disk_name(const struct sim_disk *disk, disk_file file);
 
+/* What the stalls of a disk have really done. */
+/* Has any operation had to wait for a stall since the last reset? */
+bool sim_disk_has_stalled_operation(const struct sim_disk *disk);
+/* When the oldest unanswered operation was asked; UINT64_MAX if there is none. */
+uint64_t sim_disk_waiting_since(const struct sim_disk *disk);
+
 #endif

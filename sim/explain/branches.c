@@ -58,7 +58,7 @@ void explain_branches_run(const struct script_file *file, uint32_t number,
                           const struct script_run_options *options, struct script_worlds **worlds,
                           struct explain_branch *out, uint32_t count)
 {
-    struct branches branches = {.target = sim_target_or_default(script_file_target(file)),
+    struct branches branches = {.target = script_file_target(file),
                                 .variation = *options->variation,
                                 .out = out,
                                 .left = count};

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/guest/engine.h"
+#include "sim/guest/state.h"
 
 #include "sim/guest/load.h"
 #include "sim/guest/membership.h"

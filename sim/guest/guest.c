@@ -5,7 +5,6 @@
 #include "core/member/engine_work.h"
 #include "sim/guest/effects/effect_apply.h"
 #include "sim/guest/effects/effect_record.h"
-#include "sim/guest/engine.h"
 #include "sim/guest/library/asan.h"
 #include "sim/guest/library/current_step.h"
 #include "sim/guest/library/statics.h"

@@ -99,4 +99,9 @@ void guest_timer_add(struct guest *guest, uint64_t due_ns, const struct guest_wa
 void guest_stop(struct guest *guest, const char *reason);
 void guest_breach(struct guest *guest, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/* engine.c: connects the built-in server to an external core. */
+void guest_engine_init(struct guest *guest);
+/* Returns the machine number in a peer URL: 3 for "http://m3:2380". */
+uint64_t guest_id_of(struct base_bytes url);
+
 #endif

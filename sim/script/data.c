@@ -8,7 +8,7 @@
 #include "sim/script/file.h"
 #include "sim/script/modules.h"
 #include "sim/script/needs.h"
-#include "sim/script/snapshots.h"
+#include "sim/script/script.h"
 #include "sim/script/tape/taping.h"
 #include "sim/world/data/fill.h"
 #include "sim/world/data/snapshot_file.h"

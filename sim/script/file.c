@@ -8,10 +8,9 @@
 #include "sim/script/cluster/evidence.h"
 #include "sim/script/data.h"
 #include "sim/script/experiment/figure_text.h"
-#include "sim/script/intents.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
-#include "sim/script/snapshots.h"
+#include "sim/script/script.h"
 #include "sim/script/strict/axes.h"
 #include "sim/script/strict/lint.h"
 #include "sim/script/strict/replies.h"
@@ -50,7 +49,7 @@ static uint64_t digest_of(const struct script_file *file, uint64_t (*hash_script
     if (target->cluster_defaults && !sim_target_can(target, SIM_CAN_PROCESSES)) {
         hash = base_hash_bytes(hash, base_bytes_of(target->cluster_defaults));
     }
-    if (target->cluster_files && script_evidence()) {
+    if (target->choices.cluster_files && script_evidence()) {
         hash = base_hash_bytes(hash, base_bytes_of(script_evidence()));
     }
     return hash;
@@ -185,7 +184,7 @@ struct script_file *script_open_for(const struct sim_target *target, const char 
 {
     void *before = script_locale_enter();
     struct script_file *file = file_new();
-    file->sources->target = target;
+    file->sources->target = sim_target_or_default(target);
     error[0] = '\0';
     struct script_source *source = script_source_add(file->sources, path, NULL, error);
     file = read_scenarios(file, source, params, param_count, error);
@@ -198,7 +197,7 @@ struct script_file *script_open_text_for(const struct sim_target *target, const 
 {
     void *before = script_locale_enter();
     struct script_file *file = file_new();
-    file->sources->target = target;
+    file->sources->target = sim_target_or_default(target);
     error[0] = '\0';
     struct script_source *source = script_source_add_text(file->sources, path, text);
     file = read_scenarios(file, source, NULL, 0, error);
@@ -208,7 +207,7 @@ struct script_file *script_open_text_for(const struct sim_target *target, const 
 
 const struct sim_target *script_file_target(const struct script_file *file)
 {
-    return sim_target_or_default(file->sources->target);
+    return file->sources->target;
 }
 
 void script_close(struct script_file *file)

@@ -9,7 +9,7 @@
 #include "sim/script/cluster/sites.h"
 #include "sim/script/cluster/timeouts.h"
 #include "sim/script/data.h"
-#include "sim/script/intents.h"
+#include "sim/script/scenario.h"
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/strict/ignored_options.h"

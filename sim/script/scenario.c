@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/scenario.h"
 
-#include "sim/script/intents.h"
 #include "sim/script/needs.h"
 #include "sim/script/regression/regression.h"
 #include "sim/script/text.h"

@@ -32,4 +32,8 @@ void script_read_figures(lua_State *lua, const struct script_path *path, struct 
 /* "p99 of latency": complain unless there is such a statistic. */
 void script_check_statistic(lua_State *lua, const struct script_path *path, const char *y);
 
+/* Reads the outcomes that a scenario declares as intended. The code is in scenario.c. */
+/* Returns `intends` of the table at 2, with a bit for each enum sim_intent. */
+uint32_t script_read_intents(lua_State *lua, const struct script_path *path);
+
 #endif

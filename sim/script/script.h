@@ -129,7 +129,7 @@ struct script_scenario {
     /* Set by a plan with --exhaust. The campaign's "seeds" of this scenario are then the numbers of its trials. */
     const struct exhaust_plan *exhaust;
     const char *failure_mode; /* The one of the five that it measures, such as "leader"; or NULL. */
-    bool is_strict;           /* By its own option; see also sim_target.is_strict. */
+    bool is_strict;           /* By its own option; see also sim_target.choices.is_strict. */
     uint32_t intents;         /* A bit for each enum sim_intent. */
     uint64_t
         memory_bytes; /* An estimate of what a run needs of the host for its `data`; 0 if that is little. */
@@ -295,7 +295,7 @@ struct script_run_options {
     struct script_progress *progress;   /* Kept up to date for another process; may be NULL. */
     struct script_recording *recording; /* Set by script_run itself, under --base-binary. */
     const struct script_prompt *prompt; /* May be NULL. It needs a sink; see sim/script/prompt/prompt.h. */
-    bool omits_compaction;              /* Set by script_run itself; see sim/script/run/uncompacted_run.h. */
+    bool omits_compaction;              /* Set by script_run itself; see sim/script/run/uncompacted_run.c. */
     struct script_references *references; /* Likewise; see sim/script/run/reference_run.h. */
 };
 
@@ -310,5 +310,17 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
 void script_interrupt(const char *why);
 void script_worlds_free(struct script_worlds *worlds);
 void script_outcome_release(struct script_outcome *outcome);
+
+/* The snapshots that a file's `data` names. They are part of a campaign's identity, like its scripts. Results store only
+ * their checksums, since the contents are large and private. */
+struct script_snapshot {
+    const char *path;
+    char checksum[65]; /* The SHA-256 that the file ends with, in hexadecimal. */
+};
+
+/* Call it while the file is being opened. A path is added only once. */
+void script_snapshot_add(struct script_file *file, const char *path, struct base_bytes checksum);
+/* Returns NULL after the last one. */
+const struct script_snapshot *script_snapshot_of(const struct script_file *file, uint32_t place);
 
 #endif

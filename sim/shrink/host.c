@@ -511,7 +511,7 @@ static void push_script(lua_State *lua, const struct campaign_shrink_options *op
     lua_newtable(lua);
     script_field_bytes(lua, "text", text.bytes);
     script_field_integer(lua, "number", options->scenario->number + 1);
-    script_field_text(lua, "faults", script_file_target(options->file)->faults);
+    script_field_text(lua, "faults", script_file_target(options->file)->choices.faults);
     lua_pushinteger(lua, SCRIPT_FUZZ_KINDS);
     lua_setfield(lua, -2, "default_kinds");
     script_field_text(lua, "trial", script_file_target(options->file)->trial);

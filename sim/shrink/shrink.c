@@ -139,14 +139,14 @@ static void search(struct campaign_shrink_host host, struct script_tape *tape, u
     struct sim_target target = *script_file_target(host.options->file);
     struct check_known known = {0};
     host.target = script_file_target(host.options->file);
-    if (target.checks.known) {
-        known = *target.checks.known;
+    if (target.choices.checks.known) {
+        known = *target.choices.checks.known;
         known.scenario = host.options->scenario->name;
         known.file = host.options->scenario->file;
-        target.checks.known = &known;
+        target.choices.checks.known = &known;
     }
-    if (target.checks.known || target.faults || target.trial) {
-        target.faults = target.trial = NULL; /* A result has its faults in its text. */
+    if (target.choices.checks.known || target.choices.faults || target.trial) {
+        target.choices.faults = target.trial = NULL; /* A result has its faults in its text. */
         host.target = &target;
     }
 

@@ -4,6 +4,7 @@
 #define SIM_SYMBOLS_INSIDE_H
 
 #include "core/base/bytes.h"
+#include "sim/symbols/lock_sites.h"
 #include "sim/symbols/symbols.h"
 
 #include <gelf.h>
@@ -41,5 +42,9 @@ enum symbols_source symbols_read_go(struct symbols_reading *reading);
 enum symbols_source symbols_read_native(struct symbols_reading *reading);
 /* The readable form of a C++ name, for free(), or NULL. */
 char *symbols_demangle(const char *name);
+
+/* statements.c: the sites of a program or library that is not in Go. */
+/* Adds none if the file has no line table of the project's own code. */
+void symbols_read_statements(struct symbols_reading *reading, struct symbols_lock_sites *sites);
 
 #endif

@@ -9,7 +9,7 @@
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/symbols/go_table.h"
-#include "sim/symbols/statements.h"
+#include "sim/symbols/inside.h"
 
 #include <assert.h>
 #include <stdio.h>

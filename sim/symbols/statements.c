@@ -10,7 +10,7 @@
  * between a predicate and its wait in a system header. Their sites are also rows of the line table, which has one for each
  * column, so every site is the start of an instruction. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/symbols/statements.h"
+#include "sim/symbols/inside.h"
 
 #include "core/base/hash.h"
 #include "sim/base/memory.h"

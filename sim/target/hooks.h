@@ -90,7 +90,7 @@ struct sim_hooks {
  * must not be printed. */
 static inline bool sim_has_unknown_roles(const struct sim_world *world)
 {
-    const struct sim_target *target = sim_target_or_default(sim_world_options(world)->target);
+    const struct sim_target *target = sim_world_options(world)->target;
     return target->hooks && !sim_target_can(target, SIM_CAN_LEADER) && sim_member_count(world) > 1;
 }
 

@@ -26,6 +26,6 @@ struct check_plan sim_target_checkers(const struct sim_target *target)
     target = sim_target_or_default(target);
     return check_plan_for(&(struct check_options){.observations = target->observations,
                                                   .guarantees = target->guarantees,
-                                                  .off = target->checks.off,
-                                                  .client_side = target->checks.client_side});
+                                                  .off = target->choices.checks.off,
+                                                  .client_side = target->choices.checks.client_side});
 }

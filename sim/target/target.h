@@ -59,6 +59,18 @@ struct sim_cluster_files {
     const char *configuration; /* It takes effect as --server-config. */
 };
 
+/* What the user has chosen for every target of a command. */
+struct sim_choices {
+    struct check_selection checks;                 /* Among the target's guarantees. */
+    const char *faults;                            /* --faults, for scenarios with applications; or NULL. */
+    const char *quorums;                           /* --quorums, which replaces every other; or NULL. */
+    const char *description;                       /* The Lua file among those of --cluster, or NULL. */
+    const struct sim_cluster_files *cluster_files; /* NULL without --cluster. */
+    const struct script_comparison *comparison;    /* NULL without --base-binary. */
+    bool is_fuzzing;                               /* A campaign in which no fault takes effect is not judged. */
+    bool is_strict;                                /* --strict */
+};
+
 /* Entries marked "optional" may be NULL. */
 struct sim_target {
     const char *name;     /* For messages: "the built-in core", "etcd 3.5.16". */
@@ -68,7 +80,7 @@ struct sim_target {
     const char *snapshot_directory; /* On a member's disk. */
     uint32_t observations;          /* enum check_observation */
     uint64_t guarantees;            /* The checkers whose properties it claims; 0 is all. */
-    struct check_selection checks;  /* The user's choice among them. */
+    struct sim_choices choices;
     uint32_t default_members;       /* These replace the defaults of cluster options, unless they are 0. */
     uint64_t default_election_ns;
     const struct script_sources *driver_sources; /* Stored with the scenarios' own; may be NULL. */
@@ -127,13 +139,11 @@ struct sim_target {
     bool (*enable_point)(struct sim_world *world, const struct sim_point_match *match);
 
     const struct sim_app_host *apps; /* With SIM_CAN_PROCESSES. */
-    const char *faults;              /* The user's --faults for scenarios with applications, or NULL. */
     /* Optional, between steps: forks the simulation with its processes. Returns 0 in the copy, which must end
      * with sim_children_exit; 1 in the original, once the copy has ended; and -1 if no copy is possible. */
     int (*fork)(void);
 
     uint32_t plants; /* The user's --plant: a bit for each enum plant_kind. */
-    bool is_fuzzing; /* A campaign in which no fault takes effect is not judged. */
 
     /* General operations (struct wire_operation) reach a member through client_send, unless this optional entry
      * takes them. It then makes other calls, at `member` unless that is 0, and ends with sim_operation_complete. */
@@ -161,19 +171,14 @@ struct sim_target {
     /* A JSON object, or NULL. It replaces the defaults of cluster options, and of parameters with their names. */
     const char *cluster_defaults;
     const struct sim_hooks *hooks; /* NULL unless a Lua driver runs the server: see hooks.h. */
-    bool is_strict;                /* The user's --strict. */
     bool is_single_run; /* No campaign follows, so the run itself checks the bounds on its metrics. */
     uint32_t configured_members; /* How many the file of --server-config lists; 0 if none. */
     /* With SIM_CAN_NATIVE: waits for the real time of the next event, and may add earlier ones meanwhile. */
     void (*await_step)(struct sim_world *world);
-    const char *description;                       /* The Lua file among those of --cluster, or NULL. */
-    const struct sim_cluster_files *cluster_files; /* NULL without --cluster. */
-    const struct script_comparison *comparison;    /* NULL without --base-binary. */
     /* As read_file, for a regular file's size and inode number. */
     int (*stat_file)(struct sim_world *world, uint32_t machine, const char *path, uint64_t *size,
                      uint64_t *inode);
     const char *quorums; /* A driver's declaration, which is the default of that cluster option; or NULL. */
-    const char *given_quorums; /* The user's --quorums, which replaces every other; or NULL. */
     bool has_own_arguments;    /* The user's --server-args may override the options of its members. */
 };
 
@@ -187,7 +192,8 @@ extern const struct sim_target sim_target_builtin;
 struct sim_target *sim_target_guest(struct guest_core *core);
 void sim_target_close(struct sim_target *target);
 
-/* NULL stands for the built-in core. */
+/* Options without a target, such as those of a results file, stand for the built-in core. Files of scenarios and worlds
+ * always have one. */
 const struct sim_target *sim_target_or_default(const struct sim_target *target);
 void sim_target_repeat(const struct sim_target *target, bool is_repeat);
 /* Which checkers run, unless a scenario disables some. */

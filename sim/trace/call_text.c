@@ -7,7 +7,6 @@
 #include "sim/base/private_values.h"
 #include "sim/base/text.h"
 #include "sim/base/utf8.h"
-#include "sim/trace/quoted_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -17,4 +17,8 @@ void sim_call_name(const struct wire_request *request, uint64_t call, char text[
 /* Format a duration with at least two significant digits: "0.8 ms". */
 void sim_span_text(uint64_t span_ns, char out[SIM_SPAN_TEXT]);
 
+/* Quotes bytes as call_text.c does in requests. */
+/* The start of the bytes, in quotation marks and with escapes. */
+void sim_quoted_text(struct base_bytes bytes, char out[SIM_CALL_TEXT]);
+
 #endif

@@ -455,7 +455,7 @@ static void populate(struct sim_world *world, const struct sim_options *options,
     world->activity = sim_activity_new();
     world->watch_looks_to_skip = 0;
     memset(&world->snapshots, 0, sizeof world->snapshots);
-    world->target = sim_target_or_default(options->target);
+    world->target = world->options.target = sim_target_or_default(options->target);
     if (world->target->begin_run) {
         world->target->begin_run(world);
     }

@@ -10,7 +10,6 @@
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/script.h"
-#include "sim/script/snapshots.h"
 #include "sim/target/target.h"
 #include "sim/world/faults/counts.h"
 

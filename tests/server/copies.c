@@ -88,9 +88,9 @@ static bool count_runs(struct sim_target *target, const char *path, char *accept
     char error[SCRIPT_TEXT_MAX];
     *run_count = 0;
     target->inputs = counting_inputs;
-    target->checks.known = &known;
+    target->choices.checks.known = &known;
     bool has_run = campaign_run(&campaign, &options, error);
-    target->checks.known = NULL;
+    target->choices.checks.known = NULL;
     if (!has_run) {
         puts(error);
         return false;

@@ -4,7 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/night/remembered.h"
-#include "sim/campaign/selection.h"
+#include "sim/campaign/plan.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
@@ -47,7 +47,7 @@ static bool has_known_finding(const struct exhaust_job *job, const struct script
     const struct sim_target *target = sim_target_or_default(job->options->plan.target);
     const struct check_subject subject = {job->unit->scenario->name, job->unit->scenario->file, target->name};
     struct check_finding *finding = script_outcome_finding(outcome);
-    bool is_known = check_known_accepts(target->checks.known, finding, &subject);
+    bool is_known = check_known_accepts(target->choices.checks.known, finding, &subject);
     check_finding_free(finding);
     return is_known;
 }

@@ -2,12 +2,12 @@
  * of --exhaust: at the steps of the applications that it fuzzes, or at those of a server's first start. The trials
  * come in their usual order, one of each group of steps first. Each sample is a further unit of the plan. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/blocks.h"
+#include "sim/campaign/sharding.h"
 #include "sim/campaign/exhaust/listing.h"
 
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
-#include "sim/campaign/selection.h"
+#include "sim/campaign/plan.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/turns.h"
 #include "sim/target/hooks.h"
@@ -243,7 +243,7 @@ bool exhaust_add_samples(struct campaign_plan *plan, struct exhaust_job job)
     const struct sim_target *target = sim_target_or_default(options->target);
     bool has_other_subject = options->exhaust || options->plant || options->native ||
                              options->base_binaries[0] || options->compose || target->deployment;
-    if (!target->is_fuzzing || !sim_target_can(target, SIM_CAN_PROCESSES) || has_other_subject) {
+    if (!target->choices.is_fuzzing || !sim_target_can(target, SIM_CAN_PROCESSES) || has_other_subject) {
         return true;
     }
 

@@ -495,7 +495,7 @@ static void print_verdict(FILE *out, const struct campaign *campaign, const stru
     int indent = answer->headline[0] != '\0' ? INDENT : 0;
     print_lines(out, answer->headline, 0);
     print_lines(out, answer->details, indent);
-    if (answer->is_missed && campaign->options->plan.cluster) {
+    if (answer->is_missed && campaign->options->plan.cluster[0]) {
         fputs("Find out what would help with\n  ", out);
         campaign_print_described_command(out, "sweep", &campaign->options->plan, NULL);
         fputc('\n', out);

@@ -6,7 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/night/samples.h"
-#include "sim/campaign/selection.h"
+#include "sim/campaign/plan.h"
 #include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/verdicts/conclusion.h"
 

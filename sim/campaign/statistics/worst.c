@@ -99,7 +99,7 @@ bool campaign_worst_miss(const struct campaign_tally *tally, const struct sim_ta
         const struct script_expect *row = &tally->scenario->expects[i];
         const struct campaign_point *worst = campaign_worst_of(tally, row);
         if (worst && campaign_expect_state(tally, row) == CAMPAIGN_UNMET) {
-            bool is_strict = campaign_has_strict_bounds(tally) || (target && target->is_strict);
+            bool is_strict = campaign_has_strict_bounds(tally) || (target && target->choices.is_strict);
             *out =
                 (struct campaign_miss){.seed = worst->seed,
                                        .needs_strict = !script_bound_binds(tally->scenario, row, is_strict)};

@@ -7,7 +7,7 @@
 #include "sim/campaign/service_names.h"
 #include "sim/campaign/timeline/account.h"
 #include "sim/campaign/timeline/causes.h"
-#include "sim/campaign/timeline/cited_restart.h"
+#include "sim/campaign/timeline/timeline.h"
 #include "sim/campaign/timeline/client_names.h"
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/ring.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/timeline/cited_restart.h"
+#include "sim/campaign/timeline/timeline.h"
 
 #include "sim/trace/trail.h"
 

@@ -87,4 +87,9 @@ void campaign_story_release(struct campaign_story *timeline);
 /* The rows, oldest first, for campaign_events_free. The timeline takes no more events afterwards. */
 struct campaign_event *campaign_story_take(struct campaign_story *timeline, size_t *count);
 
+/* cited_restart.c: keeps in a timeline the restart on which a cause rests, however much has happened
+ * since. */
+/* Makes landmarks of the member's end and start. Call it after the run. */
+void campaign_mark_cited_restart(struct campaign_story *timeline);
+
 #endif

@@ -3,7 +3,7 @@
  * transaction ran, so any operation may explain it. leases.c decides whether a lease can have ended. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/operands.h"
-#include "sim/check/client/refusals.h"
+#include "sim/check/client/state.h"
 
 #include <inttypes.h>
 

@@ -4,7 +4,7 @@
  *
  * An error does not say which branch of a transaction ran, so an operation in any branch justifies it. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/check/client/refusals.h"
+#include "sim/check/client/state.h"
 
 #include "sim/check/client/operands.h"
 

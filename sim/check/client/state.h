@@ -747,4 +747,12 @@ void check_registers_forget(struct check_clients *clients);
 /* Whether the final reads lack a write that a store with stale reads still has time to show. */
 bool check_registers_may_lag(struct check_clients *clients, uint64_t now);
 
+/* refusals.c: checks that an error fits the request that it answers. */
+/* For every reply, also one whose outcome is unknown. */
+void check_refusal_has_reason(struct check_clients *clients, const struct seen_request *request,
+                              enum base_status status);
+/* In errors.c. `why` completes the sentence "the request failed with this error, but". */
+void check_report_unfounded(struct check_clients *clients, const struct seen_request *request,
+                            enum base_status status, const char *why);
+
 #endif

@@ -6,7 +6,7 @@
 #include "sim/check/client/lease_reads.h"
 #include "sim/check/client/operands.h"
 #include "sim/check/client/permissions.h"
-#include "sim/check/client/refusals.h"
+#include "sim/check/client/state.h"
 #include "sim/check/consistency.h"
 
 #include <assert.h>

@@ -6,7 +6,6 @@
 #include "sim/check/histories/etcd_report.h"
 
 #include "sim/check/histories/error_field.h"
-#include "sim/check/histories/etcd_request.h"
 #include "sim/check/histories/value.h"
 
 struct report {

@@ -2,7 +2,7 @@
 #include "sim/check/histories/import.h"
 
 #include "core/base/hash.h"
-#include "sim/check/histories/etcd_request.h"
+#include "sim/check/histories/etcd_report.h"
 #include "sim/check/histories/event.h"
 #include "sim/check/histories/order.h"
 #include "sim/check/histories/steps.h"

@@ -15,7 +15,6 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/check/evidence.h"
-#include "sim/etcd/config/core.h"
 #include "sim/etcd/config/document.h"
 #include "sim/etcd/config/file.h"
 #include "sim/etcd/config/probe.h"

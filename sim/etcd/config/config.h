@@ -43,4 +43,15 @@ bool etcd_is_malformed_flag(const char *flag, const char *text);
 const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, const json_t *values,
                                    size_t *slot);
 
+/* --server-config for a core, which has no binary to ask. */
+/* What a core takes from the file of --server-config. */
+struct etcd_core_config {
+    char options[2048]; /* For sim_target.cluster_defaults. */
+    uint32_t members;
+    char unapplied[1024]; /* Lists of settings with their lines; either may be empty. */
+    char invalid[1024];
+};
+
+bool etcd_configure_core(const char *path, struct etcd_core_config *out, char error[SERVER_ERROR_MAX]);
+
 #endif

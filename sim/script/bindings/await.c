@@ -12,7 +12,6 @@
 #include "sim/script/text.h"
 #include "sim/target/hooks.h"
 #include "sim/world/client/load.h"
-#include "sim/world/client/load_clients.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/ending/evidence/exits.h"
 #include "sim/world/ending/evidence/served.h"
@@ -382,7 +381,7 @@ static int answered(lua_State *lua, int status, lua_KContext context)
 
 static uint64_t find_awaited_founders(struct sim_world *world)
 {
-    const struct sim_hooks *hooks = sim_target_or_default(sim_world_options(world)->target)->hooks;
+    const struct sim_hooks *hooks = sim_world_options(world)->target->hooks;
     return hooks && hooks->awaited_founders ? hooks->awaited_founders(world) & script_cluster_live(world) : 0;
 }
 

@@ -37,7 +37,7 @@ uint64_t script_cluster_live(struct sim_world *world)
 
 void script_cluster_print(struct sim_world *world, char out[320])
 {
-    const struct sim_target *target = sim_target_or_default(sim_world_options(world)->target);
+    const struct sim_target *target = sim_world_options(world)->target;
     bool has_terms =
         !sim_target_can(target, SIM_CAN_PROCESSES) || sim_target_can(target, SIM_CAN_RAFT_MESSAGES);
     size_t used = 0;

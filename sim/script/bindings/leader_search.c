@@ -8,7 +8,7 @@
 
 static bool search(const struct script_run *run, enum sim_leader_search request)
 {
-    const struct sim_hooks *hooks = sim_target_or_default(sim_world_options(run->world)->target)->hooks;
+    const struct sim_hooks *hooks = sim_world_options(run->world)->target->hooks;
     return hooks && hooks->search_leader && hooks->search_leader(run->world, request);
 }
 

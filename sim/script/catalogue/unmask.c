@@ -12,9 +12,9 @@ void script_unmask(const struct script_run *run, const struct script_evidence *e
     if (outcome->verdict != SCRIPT_VIOLATED || !outcome->finding) {
         return;
     }
-    const struct sim_target *target = sim_target_or_default(run->state->sources->target);
+    const struct sim_target *target = run->state->sources->target;
     const struct check_subject subject = {run->scenario->name, run->scenario->file, target->name};
-    const struct check_known *known = target->checks.known;
+    const struct check_known *known = target->choices.checks.known;
     if (!check_known_accepts(known, outcome->finding, &subject)) {
         return;
     }

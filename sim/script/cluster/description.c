@@ -26,7 +26,7 @@ static struct script_source *source_of(lua_State *lua)
 
 bool script_description_add(struct script_sources *sources, char error[SCRIPT_TEXT_MAX])
 {
-    const char *path = sim_target_or_default(sources->target)->description;
+    const char *path = sources->target->choices.description;
     const struct script_source *source = path ? script_source_add(sources, path, MODULE, error) : NULL;
     if (!source) {
         return !path;
@@ -51,7 +51,7 @@ struct script_path script_description_path(lua_State *lua)
 {
     static char name[] = "(the files of --cluster)";
     static const struct script_source implied = {.path = name};
-    bool is_implied = !source_of(lua) && script_target(lua)->cluster_files;
+    bool is_implied = !source_of(lua) && script_target(lua)->choices.cluster_files;
     return (struct script_path){.call = "--cluster", .source = is_implied ? &implied : source_of(lua)};
 }
 

@@ -45,7 +45,7 @@ static void push_file_name(lua_State *lua, const char *own, const char *name)
 /* Pushes the list of the pages' paths. Those of the command line replace those of the description. */
 static void push_page_names(lua_State *lua, int table, const struct script_path *path)
 {
-    const struct sim_cluster_files *files = script_target(lua)->cluster_files;
+    const struct sim_cluster_files *files = script_target(lua)->choices.cluster_files;
     lua_newtable(lua);
     int names = lua_gettop(lua);
     for (uint32_t i = 0; files && i < files->page_count; i++) {
@@ -78,7 +78,7 @@ static void push_page_names(lua_State *lua, int table, const struct script_path 
 _Noreturn static void refuse_page(lua_State *lua, const struct script_path *path,
                                   const struct script_source *page, lua_Integer line, const char *problem)
 {
-    const struct sim_cluster_files *files = script_target(lua)->cluster_files;
+    const struct sim_cluster_files *files = script_target(lua)->choices.cluster_files;
     if (files && files->page_count > 0) {
         script_error_at(lua, &(struct script_place){page, (uint32_t)line}, "%s", problem);
     }
@@ -126,7 +126,7 @@ static int line_of(lua_State *lua)
 static void push_context(lua_State *lua)
 {
     const struct script_state *state = script_state_of(lua);
-    const char *description = script_target(lua)->description;
+    const char *description = script_target(lua)->choices.description;
     lua_newtable(lua);
     (void)lua_pushstring(lua, description ? name_of(description) : NULL);
     lua_setfield(lua, -2, "file");
@@ -141,7 +141,7 @@ static void push_context(lua_State *lua)
     lua_setfield(lua, -2, "given");
 
     lua_pushcfunction(lua, script_json_decode);
-    (void)lua_pushstring(lua, evidence && script_target(lua)->cluster_files ? evidence : "{}");
+    (void)lua_pushstring(lua, evidence && script_target(lua)->choices.cluster_files ? evidence : "{}");
     lua_call(lua, 1, 1);
     lua_setfield(lua, -2, "evidence");
 }
@@ -165,7 +165,7 @@ void script_description_apply_files(lua_State *lua, int table, const struct scri
     int top = lua_gettop(lua);
     luaL_checkstack(lua, LUA_MINSTACK, "the files of --cluster");
     struct script_path inner = script_path_in(path, "metrics");
-    const struct sim_cluster_files *files = script_target(lua)->cluster_files;
+    const struct sim_cluster_files *files = script_target(lua)->choices.cluster_files;
 
     lua_newtable(lua);
     lua_pushvalue(lua, table);
@@ -199,11 +199,11 @@ static void push_file_names(lua_State *lua)
 {
     static const struct sim_cluster_files none;
     const struct sim_target *target = script_target(lua);
-    const struct sim_cluster_files *files = target->cluster_files ? target->cluster_files : &none;
+    const struct sim_cluster_files *files = target->choices.cluster_files ? target->choices.cluster_files : &none;
     luaL_Buffer names;
     luaL_buffinit(lua, &names);
 
-    add_file_name(&names, target->description);
+    add_file_name(&names, target->choices.description);
     for (uint32_t i = 0; i < files->page_count; i++) {
         add_file_name(&names, files->pages[i]);
     }

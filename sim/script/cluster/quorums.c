@@ -78,8 +78,8 @@ bool script_quorums_accept(const char *declaration, const struct sim_target *tar
 static const char *default_declaration(lua_State *lua)
 {
     const struct sim_target *target = script_target(lua);
-    if (target->given_quorums) {
-        return target->given_quorums;
+    if (target->choices.quorums) {
+        return target->choices.quorums;
     }
     if (target->quorums) {
         return target->quorums;
@@ -107,9 +107,9 @@ void script_quorums_settle(lua_State *lua, const struct script_path *path, bool 
     const struct sim_target *target = script_target(lua);
     struct script_path inner = script_path_in(path, "quorums");
     char error[CHECK_QUORUMS_MESSAGE_MAX];
-    if (target->given_quorums && cluster->quorums[0] == '\0') {
+    if (target->choices.quorums && cluster->quorums[0] == '\0') {
         script_quorums_set_default(lua, cluster);
-    } else if (target->given_quorums && strcmp(target->given_quorums, cluster->quorums) != 0) {
+    } else if (target->choices.quorums && strcmp(target->choices.quorums, cluster->quorums) != 0) {
         script_warn(lua, "--quorums replaces the scenario's own cluster.quorums");
         script_quorums_set_default(lua, cluster);
     }
@@ -166,7 +166,7 @@ void script_quorums_check_applicable(lua_State *lua, const struct script_scenari
 
     /* A driver lists the claims that it makes. A core has no such list, and is held to all of them. */
     bool has_claims = scenario->claims && scenario->claims[0];
-    if (has_claims && target->given_quorums && !facts.are_majorities && !target->hooks) {
+    if (has_claims && target->choices.quorums && !facts.are_majorities && !target->hooks) {
         script_doom(lua, SCRIPT_INAPPLICABLE,
                     "tests a claim of etcd's documentation, which assumes majorities");
     }

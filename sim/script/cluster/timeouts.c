@@ -38,12 +38,12 @@ static bool has_parameter(const struct script_state *state)
 
 static bool has_file(const struct sim_target *target)
 {
-    return target->description || target->cluster_defaults;
+    return target->choices.description || target->cluster_defaults;
 }
 
 bool script_timeouts_are_users(const struct script_state *state)
 {
-    return has_file(sim_target_or_default(state->sources->target)) || has_parameter(state);
+    return has_file(state->sources->target) || has_parameter(state);
 }
 
 /* --- refusing --- */

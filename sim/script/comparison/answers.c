@@ -72,7 +72,7 @@ bool script_session_accepts(const struct script_session *session, const struct c
     const struct sim_target *target = script_file_target(session->file);
     const struct script_scenario *scenario = script_get(session->file, session->number);
     const struct check_subject subject = {scenario->name, scenario->file, target->name};
-    return check_known_accepts(target->checks.known, finding, &subject);
+    return check_known_accepts(target->choices.checks.known, finding, &subject);
 }
 
 static bool has_crashed(const struct script_outcome *outcome)

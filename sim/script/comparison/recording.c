@@ -356,7 +356,7 @@ int script_call_begin_step(lua_State *lua)
 
 int script_call_compared_systems(lua_State *lua)
 {
-    const struct script_comparison *comparison = script_target(lua)->comparison;
+    const struct script_comparison *comparison = script_target(lua)->choices.comparison;
     if (!comparison) {
         lua_pushnil(lua);
         return 1;

@@ -163,7 +163,7 @@ bool script_lint_strict(const struct script_file *file, char error[SCRIPT_TEXT_M
     for (uint32_t i = 0; i < file->count; i++) {
         /* The prompt has accepted each statement of a saved file, and could not know what later ones would use. */
         bool is_saved = file->scenarios[i].first_seed != 0;
-        is_strict |= !is_saved && (file->scenarios[i].is_strict || script_file_target(file)->is_strict);
+        is_strict |= !is_saved && (file->scenarios[i].is_strict || script_file_target(file)->choices.is_strict);
     }
 
     struct script_lint lint = {.out = NULL};

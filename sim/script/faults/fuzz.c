@@ -153,7 +153,7 @@ void script_fuzz_request(lua_State *lua, const char *list)
 void script_fuzz_open(lua_State *lua)
 {
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &injectors_key);
-    script_fuzz_request(lua, script_target(lua)->faults);
+    script_fuzz_request(lua, script_target(lua)->choices.faults);
 }
 
 /* Returns false, and pushes nothing, without --faults. */
@@ -198,7 +198,7 @@ void script_fuzz_add(lua_State *lua, sim_machine_number app)
         script_input_wanted(lua, CHECK_EVIDENCE_WANTS_FAULTS, "");
         check_evidence_count(sim_world_check(run->world), CHECK_EVIDENCE_FUZZABLE, "", 1);
     }
-    if (!script_fuzz_list(lua) && target->is_fuzzing) {
+    if (!script_fuzz_list(lua) && target->choices.is_fuzzing) {
         check_fact_missing(
             sim_world_check(run->world), CHECK_FACT_INPUTS,
             "an application was not fuzzed, because the first seed started none; pass --faults all or none");

@@ -15,7 +15,7 @@
 
 void inventory_count(struct sim_world *world, const char *key, bool has_happened)
 {
-    if (sim_target_or_default(sim_world_options(world)->target)->is_fuzzing) {
+    if (sim_world_options(world)->target->choices.is_fuzzing) {
         check_evidence_count(sim_world_check(world), CHECK_EVIDENCE_TRIED, key, has_happened);
     }
 }
@@ -23,8 +23,8 @@ void inventory_count(struct sim_world *world, const char *key, bool has_happened
 /* Returns the bit of enum sim_fault_user, or 0 if the scenario is no part of a default campaign. */
 static uint32_t fuzzer_of(const struct script_scenario *scenario, const struct sim_target *target)
 {
-    bool is_check = script_scenario_is_lock_row(scenario) || target->comparison;
-    if (!target->is_fuzzing || is_check || !script_scenario_is_any_fuzzer(scenario)) {
+    bool is_check = script_scenario_is_lock_row(scenario) || target->choices.comparison;
+    if (!target->choices.is_fuzzing || is_check || !script_scenario_is_any_fuzzer(scenario)) {
         return 0;
     }
 
@@ -42,7 +42,7 @@ static uint32_t fuzzer_of(const struct script_scenario *scenario, const struct s
 
 void inventory_summarise_note(const struct script_run *run, struct check_evidence skipped)
 {
-    if (fuzzer_of(run->scenario, sim_target_or_default(sim_world_options(run->world)->target)) != 0) {
+    if (fuzzer_of(run->scenario, sim_world_options(run->world)->target) != 0) {
         char note[CHECK_LIMIT_TEXT_MAX];
         check_evidence_count(sim_world_check(run->world), CHECK_EVIDENCE_SUMMARISED_NOTE,
                              check_evidence_sentence(&skipped, note, sizeof note), 1);
@@ -101,7 +101,7 @@ static uint64_t deciding_capabilities(enum inventory_column column)
 void inventory_conclude(const struct script_run *run)
 {
     struct sim_world *world = run->world;
-    const struct sim_target *target = sim_target_or_default(sim_world_options(world)->target);
+    const struct sim_target *target = sim_world_options(world)->target;
     uint32_t fuzzer = fuzzer_of(run->scenario, target);
     if (fuzzer == 0) {
         return;

@@ -7,7 +7,7 @@
 #include "sim/script/lines/state.h"
 #include "sim/script/lines/statement.h"
 #include "sim/script/run/inputs.h"
-#include "sim/world/client/load_clients.h"
+#include "sim/world/client/load.h"
 
 #include <assert.h>
 #include <inttypes.h>

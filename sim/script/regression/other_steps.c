@@ -45,7 +45,7 @@ static enum gravity gravity_of(const struct search *search, const struct script_
     const struct sim_target *target = script_file_target(search->file);
     const struct script_scenario *scenario = script_get(search->file, search->number);
     const struct check_subject subject = {scenario->name, scenario->file, target->name};
-    if (outcome->finding && check_known_accepts(target->checks.known, outcome->finding, &subject)) {
+    if (outcome->finding && check_known_accepts(target->choices.checks.known, outcome->finding, &subject)) {
         return GRAVITY_ACCEPTED;
     }
     return GRAVITY_FAILED;

@@ -67,7 +67,7 @@ static bool draws_workloads(const struct script_run *run, const struct sim_targe
             return false;
         }
     }
-    return target->is_fuzzing && has_read_param(run->state, "workloads");
+    return target->choices.is_fuzzing && has_read_param(run->state, "workloads");
 }
 
 bool script_is_fuzzer(const struct script_run *run)
@@ -78,7 +78,7 @@ bool script_is_fuzzer(const struct script_run *run)
 /* Are all faults the scenario's own, rather than a fuzzer's or those of --exhaust? */
 static bool has_own_faults(const struct script_run *run, const struct sim_target *target)
 {
-    return !script_is_fuzzer(run) && !target->is_fuzzing && !script_fuzz_list(run->state->lua) &&
+    return !script_is_fuzzer(run) && !target->choices.is_fuzzing && !script_fuzz_list(run->state->lua) &&
            !run->is_trial;
 }
 
@@ -163,7 +163,7 @@ int script_call_param_used(lua_State *lua)
 void script_inputs_conclude(const struct script_run *run)
 {
     const struct script_state *state = run->state;
-    const struct sim_target *target = sim_target_or_default(state->sources->target);
+    const struct sim_target *target = state->sources->target;
     for (uint32_t i = 0; i < state->param_count; i++) {
         const char *name = state->params[i].name;
         /* scenarios/run.sh adds this one unasked. A scenario that ignores it only runs more seeds. */
@@ -177,7 +177,7 @@ void script_inputs_conclude(const struct script_run *run)
             script_input_count(run, CHECK_EVIDENCE_USED_SERVER, "", sim_served_has_workload(run->world));
         }
     }
-    script_fuzz_count_inputs(run, target->faults);
+    script_fuzz_count_inputs(run, target->choices.faults);
     count_own_faults(run, target);
     count_mode(run);
     script_settings_count(run);

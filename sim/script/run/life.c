@@ -218,7 +218,7 @@ void script_life_interrupt(const struct script_run *run, const char *why, struct
 void script_life_run(struct script_run *run, struct script_stop *stop)
 {
     struct sim_world *world = run->world;
-    const struct sim_hooks *hooks = sim_target_or_default(sim_world_options(world)->target)->hooks;
+    const struct sim_hooks *hooks = sim_world_options(world)->target->hooks;
     if (hooks && hooks->continue_first_boot) {
         run_first_boot(run, hooks, stop);
         return;

@@ -49,7 +49,7 @@ static bool is_noticed(const struct script_file *file, uint32_t number, const st
     const struct check_subject subject = {scenario->name, scenario->file, target->name};
     return outcome->verdict == SCRIPT_WRONG ||
            (outcome->verdict == SCRIPT_VIOLATED &&
-            !check_known_accepts(target->checks.known, outcome->finding, &subject));
+            !check_known_accepts(target->choices.checks.known, outcome->finding, &subject));
 }
 
 static void turn_verdict(const struct plant_record *record, bool is_detected, bool tells,

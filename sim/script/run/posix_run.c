@@ -84,7 +84,7 @@ static void repeat(script_runner *run, const struct script_file *file, uint32_t 
     const struct script_scenario *scenario = script_get(file, number);
     const struct check_subject subject = {scenario->name, scenario->file, target->name};
     bool has_failed = strict.verdict == SCRIPT_VIOLATED && strict.finding;
-    if (has_failed && !check_known_accepts(target->checks.known, strict.finding, &subject)) {
+    if (has_failed && !check_known_accepts(target->choices.checks.known, strict.finding, &subject)) {
         add_warning(out, strict.finding);
     }
 

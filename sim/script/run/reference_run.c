@@ -58,7 +58,7 @@ void script_run_with_references(script_runner *run, const struct script_file *fi
     struct script_relay relay;
     struct script_run_options own = *options;
     own.references = &references;
-    bool has_programs = sim_target_or_default(script_file_target(file))->apps != NULL;
+    bool has_programs = script_file_target(file)->apps != NULL;
     if (options->sink && has_programs) {
         script_relay_init(&relay, options->sink, &references.needs_next);
         own.sink = &relay.sink;

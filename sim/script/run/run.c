@@ -32,7 +32,6 @@
 #include "sim/script/run/account.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/interim.h"
-#include "sim/script/run/last_check.h"
 #include "sim/script/run/life.h"
 #include "sim/script/run/outcome.h"
 #include "sim/script/run/planted_run.h"
@@ -42,7 +41,6 @@
 #include "sim/script/run/shared_boot.h"
 #include "sim/script/run/tasks.h"
 #include "sim/script/run/trial_run.h"
-#include "sim/script/run/uncompacted_run.h"
 #include "sim/script/search.h"
 #include "sim/script/strict/evaluated.h"
 #include "sim/script/strict/mistakes.h"
@@ -150,7 +148,7 @@ static int set_up(lua_State *lua)
     if (setup->evidence) {
         script_evidence_listen(setup->evidence, sim_world_recorder(run->world), sim_world_check(run->world));
     }
-    if (script_target(lua)->checks.known) {
+    if (script_target(lua)->choices.checks.known) {
         run->reliance = script_reliance_new(run, setup->is_traced);
         run->continuation = script_continuation_new(run, setup->evidence,
                                                     script_catalogue_bugs(script_target(lua)), run->reliance);
@@ -386,7 +384,7 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
         script_catalogue_identify(setup.evidence, out->finding, NULL);
         check_finding_render(out->finding, &out->violation);
     }
-    const struct sim_target *target = sim_target_or_default(script_file_target(file));
+    const struct sim_target *target = script_file_target(file);
     if (target->deployment && out->verdict == SCRIPT_VIOLATED && out->finding) {
         target->apps->services->explain(run.world, out->finding);
         check_finding_render(out->finding, &out->violation);
@@ -491,7 +489,7 @@ static void run_decided(const struct script_file *file, uint32_t number, const s
 static void run_marked(const struct script_file *file, uint32_t number, const struct script_run_options *options,
                        struct script_worlds **worlds, struct script_outcome *out)
 {
-    struct sim_preemption *preemption = sim_target_or_default(script_file_target(file))->preemption;
+    struct sim_preemption *preemption = script_file_target(file)->preemption;
     if (!preemption) {
         run_decided(file, number, options, worlds, out);
         return;
@@ -536,9 +534,9 @@ void script_run(const struct script_file *file, uint32_t number, const struct sc
                 struct script_worlds **worlds, struct script_outcome *out)
 {
     sim_budget_begin();
-    if (sim_target_or_default(script_file_target(file))->plants != 0) {
+    if (script_file_target(file)->plants != 0) {
         script_run_planted(run_referenced, file, number, options, worlds, out);
-    } else if (script_file_target(file)->comparison) {
+    } else if (script_file_target(file)->choices.comparison) {
         script_run_compared(run_referenced, file, number, options, worlds, out);
     } else if (script_may_try_other_steps(file, options)) {
         *worlds = *worlds ? *worlds : worlds_new();

@@ -5,6 +5,7 @@
 #define SIM_SCRIPT_RUN_RUN_H
 
 #include "core/base/arena.h"
+#include "sim/script/run/planted_run.h"
 #include "sim/script/state.h"
 #include "sim/target/hooks.h"
 #include "sim/world/point.h"
@@ -181,5 +182,16 @@ int script_push_failure(lua_State *lua, const char *code, bool is_unknown);
 
 /* After changes in the world: ask what `when` watches. */
 void script_conditions_look(struct script_run *run);
+
+/* Access to the checkers of a finished run, for exporting what they have recorded. */
+/* Borrowed until the next run in `worlds`. NULL if there was none. */
+const struct check *script_last_check(const struct script_worlds *worlds);
+
+/* uncompacted_run.c: a client check compacts the store in each fault, which etcd does not do by default.
+ * If a finding may depend on that, the same seed runs again without compactions, and the finding gets a
+ * note with the result. */
+/* `out` is the result of `options`. Does nothing unless that has such a finding. */
+void script_run_uncompacted(script_runner *run, const struct script_file *file, uint32_t number,
+                            const struct script_run_options *options, struct script_outcome *out);
 
 #endif

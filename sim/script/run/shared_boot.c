@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/shared_boot.h"
 
-#include "sim/base/random_pin.h"
+#include "sim/base/random.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/regression/regression.h"
 #include "sim/script/search.h"

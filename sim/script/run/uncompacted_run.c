@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/script/run/uncompacted_run.h"
+#include "sim/script/run/run.h"
 
 #include "sim/base/budget.h"
 #include "sim/check/finding/finding.h"
@@ -22,7 +22,7 @@ static bool wants_note(const struct script_file *file, uint32_t number,
     const struct check_subject subject = {scenario->name, scenario->file, target->name};
     bool is_varied = options->tape || options->variation || options->trial || options->prompt;
     bool is_rerun = options->sink && !target->is_single_run; /* The campaign has the note already. */
-    return !is_varied && !is_rerun && !check_known_accepts(target->checks.known, out->finding, &subject);
+    return !is_varied && !is_rerun && !check_known_accepts(target->choices.checks.known, out->finding, &subject);
 }
 
 void script_run_uncompacted(script_runner *run, const struct script_file *file, uint32_t number,

@@ -12,7 +12,7 @@
 
 bool script_is_strict(const struct script_state *state)
 {
-    if (sim_target_or_default(state->sources->target)->is_strict) {
+    if (sim_target_or_default(state->sources->target)->choices.is_strict) {
         return true;
     }
     if (state->run) {

@@ -23,7 +23,7 @@
 /* kubeadm's first member lists only itself, so the user can state the size. Returns 0 without a list of members. */
 static uint32_t stated_size(const struct script_state *state)
 {
-    uint32_t size = sim_target_or_default(state->sources->target)->configured_members;
+    uint32_t size = state->sources->target->configured_members;
     lua_State *lua = state->lua;
     int top = lua_gettop(lua);
     if (size > 0 && script_description_push(lua, "cluster") &&
@@ -97,7 +97,7 @@ static void count_metric(const struct script_run *run, const char *name)
 static void count_named_checkers(const struct script_run *run)
 {
     struct check *check = sim_world_check(run->world);
-    uint64_t named = sim_target_or_default(run->state->sources->target)->checks.named;
+    uint64_t named = run->state->sources->target->choices.checks.named;
     for (int checker = 0; checker < CHECK_COUNT; checker++) {
         if (named >> checker & 1) {
             check_evidence_count(check, CHECK_EVIDENCE_NAMED_CHECKER,
@@ -171,7 +171,7 @@ static void doubt_timeouts(const struct script_run *run)
     if (script_timeouts_are_users(run->state) && script_timeouts_are_refused(&options->cluster) &&
         sim_target_can(options->target, SIM_CAN_MODEL)) {
         script_warn_at(
-            &(struct script_place){&run->state->sources->items[options->target->description ? 1 : 0], 1},
+            &(struct script_place){&run->state->sources->items[options->target->choices.description ? 1 : 0], 1},
             "etcd would refuse to start: its election timeout must be at least five heartbeats, and at most "
             "50 s");
     }

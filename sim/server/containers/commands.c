@@ -27,7 +27,7 @@ struct service_command {
 /* Only a fuzz campaign is meant to run them all. A scenario may use the same images for something else. */
 static void count_use(struct sim_world *world, const char *name, bool is_used)
 {
-    if (world->target->is_fuzzing) {
+    if (world->target->choices.is_fuzzing) {
         check_evidence_count(world->check, CHECK_EVIDENCE_USED_COMMAND, name, is_used);
     }
 }

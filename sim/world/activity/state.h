@@ -3,7 +3,7 @@
 #ifndef SIM_WORLD_ACTIVITY_STATE_H
 #define SIM_WORLD_ACTIVITY_STATE_H
 
-#include "sim/world/activity/holders.h"
+#include "sim/world/activity/activity.h"
 #include "sim/world/activity/requests.h"
 #include "sim/world/inside.h"
 

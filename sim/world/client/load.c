@@ -6,7 +6,7 @@
 #include "core/wal/text.h"
 
 #include "sim/base/memory.h"
-#include "sim/world/client/load_clients.h"
+#include "sim/world/client/load.h"
 #include "sim/world/client/session.h"
 #include "sim/world/client/values.h"
 #include "sim/world/inside.h"

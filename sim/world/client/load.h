@@ -89,4 +89,13 @@ bool sim_loads_are_idle(const struct sim_world *world);
 /* For load number `slot`, from the newest; false if there is none. */
 bool sim_loads_counts(const struct sim_world *world, uint32_t slot, struct sim_load_counts *out);
 
+/* Which clients a load has made, and what they wait for. */
+struct sim_load;
+struct sim_world;
+
+/* The load owns the result. */
+const uint32_t *sim_load_clients(const struct sim_load *load, uint32_t *count);
+/* Whether any load has a request in flight. A wait for a lock or an event does not count. */
+bool sim_loads_await_replies(const struct sim_world *world);
+
 #endif

@@ -151,7 +151,7 @@ struct sim_cluster_options diagnosis_options(const struct diagnosis *diagnosis, 
 
 bool diagnosis_obeys_options(const struct diagnosis *diagnosis, uint32_t member)
 {
-    const struct sim_target *target = sim_target_or_default(sim_world_options(diagnosis->world)->target);
+    const struct sim_target *target = sim_world_options(diagnosis->world)->target;
     bool is_overridden = target->deployment || target->cluster_defaults || target->has_own_arguments ||
                          diagnosis_options(diagnosis, member).arguments[0] != '\0';
     return sim_target_can(target, SIM_CAN_ETCD) && !is_overridden;

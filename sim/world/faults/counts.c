@@ -2,7 +2,7 @@
 #include "sim/world/faults/counts.h"
 
 #include "sim/check/evidence.h"
-#include "sim/disk/stall.h"
+#include "sim/disk/disk.h"
 #include "sim/world/ending/evidence/intent.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
@@ -279,7 +279,7 @@ void sim_fault_counts_conclude(struct sim_world *world)
         !has_taken_effect(world, SIM_FAULT_DISK_STALL)) {
         note_idle_fault(world, "a disk was stalled, but no operation had to wait");
     }
-    if (world->target->is_fuzzing && !sim_has_fault(world)) {
+    if (world->target->choices.is_fuzzing && !sim_has_fault(world)) {
         check_evidence_count(world->check, CHECK_EVIDENCE_RUNS_WITHOUT_FAULT, "", 1);
     }
 }

@@ -255,7 +255,7 @@ const char *sim_connections_reset(struct sim_world *world, sim_machine_number nu
 
         /* The fuzzer of applications resets machines without knowing whether they use TCP. */
         bool may_be_idle =
-            sim_intends(world, SIM_INTENT_IDLE_FAULT) || (world->target->faults && world->apps.count > 0);
+            sim_intends(world, SIM_INTENT_IDLE_FAULT) || (world->target->choices.faults && world->apps.count > 0);
         if (!may_be_idle) {
             const char *note = check_evidence_row(CHECK_EVIDENCE_SKIPPED_RESET)->sentence;
             check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_RESET, "", "");

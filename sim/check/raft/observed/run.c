@@ -5,7 +5,7 @@
 #include "core/base/hash.h"
 #include "sim/check/generations.h"
 #include "sim/check/state.h"
-#include "sim/check/states.h"
+#include "sim/check/limits.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -72,14 +72,14 @@ static struct ending_usage observe_usage(const struct sim_world *world, bool mus
         .has_generated = world->served->has_sent_since,
         .is_settled = world->is_settled,
         .is_random = is_random || world->faults->has_nemesis,
-        .is_fuzzing = target->is_fuzzing,
+        .is_fuzzing = target->choices.is_fuzzing,
         .must_test_all = must_test_all,
         .has_trigger = world->recorder.triggering.point != NULL,
         .has_driver = target->hooks != NULL,
         .has_registers = sim_has_registers(world),
         .has_unobserved_client = check_had_unobserved_client(world->check),
         .are_writes_hidden = check_hides_all_writes(world->check),
-        .disabled = (world->options.checks_off & ~target->checks.forced) | target->checks.off,
+        .disabled = (world->options.checks_off & ~target->choices.checks.forced) | target->choices.checks.off,
     };
     for (enum check_judge checker = 0; checker < CHECK_COUNT; checker++) {
         usage.exercised |= (uint64_t)(check_armed(world->check, checker) > 0) << checker;
