@@ -119,6 +119,27 @@ static bool read_night(struct job *job)
     return true;
 }
 
+/* Prints an error unless each name in the list is that of a campaign. */
+static bool check_part_names(const char *list)
+{
+    for (const char *at = list; *at != '\0'; at += *at == ',') {
+        size_t size = strcspn(at, ",");
+        bool is_known = false;
+        for (enum job_part part = 0; part < JOB_PART_COUNT; part++) {
+            is_known |= size == strlen(job_parts[part].name) && strncmp(at, job_parts[part].name, size) == 0;
+        }
+
+        if (!is_known) {
+            fprintf(stderr,
+                    "job.sh: --without: found \"%.*s\", expected scenarios, regressions, fuzz, failures or cluster\n",
+                    (int)size, at);
+            return false;
+        }
+        at += size;
+    }
+    return true;
+}
+
 static bool read_job(struct job *job, const char *const *arguments, uint32_t count)
 {
     uint32_t at = 0;
@@ -131,6 +152,9 @@ static bool read_job(struct job *job, const char *const *arguments, uint32_t cou
             job->without = value;
             if (value[0] == '\0' || value[0] == '-') { /* The option's last name has been deleted. */
                 fprintf(stderr, "job.sh: --without: found \"%s\", expected names of campaigns\n", value);
+                return false;
+            }
+            if (!check_part_names(value)) {
                 return false;
             }
         } else if (!(value = take_value("--shard", arguments, count, &at))) {
@@ -173,26 +197,6 @@ static bool is_wanted(const struct job *job, const char *name)
         at += size;
     }
     return true;
-}
-
-/* Release 0.14.0 has accepted any name, so a misspelt one is no error. */
-static void warn_of_unknown_names(const struct job *job)
-{
-    for (const char *at = job->without; at && *at != '\0'; at += *at == ',') {
-        size_t size = strcspn(at, ",");
-        bool is_known = false;
-        for (enum job_part part = 0; part < JOB_PART_COUNT; part++) {
-            is_known |= size == strlen(job_parts[part].name) && strncmp(at, job_parts[part].name, size) == 0;
-        }
-
-        if (!is_known) {
-            fprintf(stderr,
-                    "job.sh: warning: --without: found \"%.*s\", expected scenarios, regressions, fuzz, "
-                    "failures or cluster\n",
-                    (int)size, at);
-        }
-        at += size;
-    }
 }
 
 /* A link that leads nowhere and an unreadable folder count, so that their campaign reports the error. */
@@ -436,7 +440,6 @@ static void print_part(const struct job *job, enum job_part part, bool is_at_nig
 
 static void print_project_campaigns(const struct job *job)
 {
-    warn_of_unknown_names(job);
     uint32_t compared_parts = find_compared_parts(job);
     for (enum job_part part = 0; part < JOB_PART_COUNT; part++) {
         if (has_part(job, part)) {

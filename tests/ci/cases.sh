@@ -231,6 +231,7 @@ done
 FAULTLINE_BUILD_SERVER='make all' gives 0 '' init built --server etcd
 lacks 'without fuzz' built/.github/workflows/faultline.yml
 job 2 'expected names of campaigns' --without --server etcd
+job 2 'found "fuz", expected' --without failures,fuz
 
 test_case "the workflow has Faultline's version in one place, and names no branch"
 FAULTLINE_URL=https://example.org/faultline.git FAULTLINE_REF=v1 gives 0 '' init source
