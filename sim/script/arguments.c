@@ -137,20 +137,18 @@ static void report_surplus(lua_State *lua, const struct function *function, int 
     }
     int number = first - (function->class != NULL);
     const struct sim_fault_row *fault = script_fault_of_call(lua, function->class, function->name);
-    char text[MESSAGE_BYTES];
     if (is_other_result(lua, function, first)) {
         return;
     }
     if (fault) {
         char found[96];
+        char text[MESSAGE_BYTES];
         script_describe(lua, first, found);
         advise(fault, function, text);
         script_error(lua, "%.*s: found %s as argument %d, which it does not take: %s",
                      (int)strcspn(function->written, "({"), function->written, found, number, text);
     }
-    (void)snprintf(text, sizeof text, "argument %d is ignored: the call is %.200s", number,
-                   function->written);
-    script_mistake(lua, "%s", text);
+    script_error(lua, "argument %d would be ignored: the call is %.200s", number, function->written);
 }
 
 /* --- the wrapper; its upvalues are the original and its struct function --- */
@@ -263,8 +261,6 @@ void script_doubt_list(lua_State *lua, int index, lua_Integer count_max, const c
     char key[96];
     lua_Integer count = lua_istable(lua, index) ? (lua_Integer)lua_rawlen(lua, index) : 0;
     if (lua_istable(lua, index) && find_stray_key(lua, index, count < count_max ? count : count_max, key)) {
-        char text[MESSAGE_BYTES];
-        (void)snprintf(text, sizeof text, "%.100s: the key %s of a list is ignored", call, key);
-        script_mistake(lua, "%s", text);
+        script_error(lua, "%.100s: the key %s of a list would be ignored", call, key);
     }
 }

@@ -1,8 +1,7 @@
 /* Arguments that a binding would ignore. Bindings read their arguments by position, so every function of api.def is
  * wrapped in a check of their number, which comes from how that file writes the call.
  *
- * For a fault, a surplus is an error, since the run would test something else than its author meant. Elsewhere it is
- * a warning, so that released scenarios keep working. */
+ * A surplus is an error, since the run would test something else than its author meant. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_ARGUMENTS_H
 #define SIM_SCRIPT_ARGUMENTS_H
@@ -15,7 +14,7 @@ void script_arguments_open(lua_State *lua);
 
 /* If the value at `index` is a table, raises an error unless it has only list items. */
 void script_check_list(lua_State *lua, int index, const char *call);
-/* The same as a warning, for a call that is no fault. The list may have `count_max` items. */
+/* The same for a list that may have only `count_max` items. */
 void script_doubt_list(lua_State *lua, int index, lua_Integer count_max, const char *call);
 
 #endif
