@@ -38,13 +38,8 @@ static enum ending_outcome outcome_of(const struct ending_run *run)
 static enum ending_excuse excuse_for_workload(const struct ending_run *run, enum sim_intent intent)
 {
     const struct ending_history *history = &run->history;
-    /* Released strict scenarios test that a cluster, once healthy, refuses a read. They declare no intent. */
-    bool is_refusal_of_reads = history->was_healthy && !history->writes.has_failed;
-    struct ending_scenario scenario = run->scenario;
-    scenario.is_strict &= !is_refusal_of_reads;
-
     bool is_asserted = history->has_sent ? history->is_request_asserted : history->is_start_asserted;
-    enum ending_excuse declared = ending_excuse_of(scenario, intent, is_asserted);
+    enum ending_excuse declared = ending_excuse_of(run->scenario, intent, is_asserted);
     if (declared != ENDING_NO_EXCUSE) {
         return declared;
     }
@@ -56,8 +51,8 @@ static enum ending_excuse excuse_for_workload(const struct ending_run *run, enum
     }
 
     const struct ending_outcomes *failed = history->writes.has_failed ? &history->writes : &history->reads;
-    bool has_worked = run->has_written || is_refusal_of_reads;
-    if (failed->was_hindered && !failed->is_broken && has_worked && !scenario.is_strict) {
+    bool has_worked = run->has_written || (history->was_healthy && !history->writes.has_failed);
+    if (failed->was_hindered && !failed->is_broken && has_worked && !run->scenario.is_strict) {
         return ENDING_HINDERED;
     }
     return ENDING_NO_EXCUSE;
