@@ -230,23 +230,12 @@ static bool never_lasted(const struct sim_fault_record *record, enum sim_fault_k
     return record->voided[kind] > 0 && record->voided[kind] == record->injected[kind];
 }
 
-static bool has_lasting_kind(const struct sim_fault_record *record)
-{
-    for (uint32_t slot = 0; slot < record->count; slot++) {
-        if (!never_lasted(record, record->entries[slot].kind)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool sim_fault_kind_is_due(const struct sim_world *world, enum sim_fault_kind kind)
 {
     const struct sim_fault_record *record = world->faults;
     const struct sim_fault_row *row = sim_fault_row(kind);
-    /* Beside other faults, this is only a note: released scenarios may replace one fault by another at once. */
     if (never_lasted(record, kind)) {
-        return !has_lasting_kind(record) || !sim_intent_is_inferred(world);
+        return true;
     }
     /* A loss rate acts on every packet, even if chance spares them all. */
     if (!row->method || row->evidence == SIM_EVIDENCE_LOST_MESSAGE) {
