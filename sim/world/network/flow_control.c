@@ -133,11 +133,6 @@ static void follow_bandwidth(struct sim_world *world, uint32_t from, uint32_t to
 
 void sim_flow_follow_bandwidth(struct sim_world *world)
 {
-    /* The plain links of cores stay as they were released. */
-    if (!world->options.network.is_tcp && !sim_world_can(world, SIM_CAN_PROCESSES)) {
-        return;
-    }
-
     sim_each_link(world, follow_bandwidth);
 }
 
