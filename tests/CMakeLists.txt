@@ -272,7 +272,6 @@ faultline_test_script(shrink "campaign;script" campaign/shrink.sh $<TARGET_FILE:
 faultline_test_script(editor "script" script/editor.sh $<TARGET_FILE:faultline>)
 faultline_test_script(teaching "scenarios;script" teaching.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
 faultline_test_script(claims "scenarios;script" claims.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:faultline>)
-faultline_test_script(guarantees "scenarios;unsanitized" guarantees.sh)
 faultline_test_script(client_mutants "check;mutant" check/client_mutants.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 faultline_test_script(claim_mutants "scenarios;mutant" mutants/claims.sh ${PROJECT_BINARY_DIR})
 faultline_test_script(mutant_catalogue "core;mutant" mutants/catalogue.sh)

@@ -113,7 +113,7 @@ step_extended() {
 step_scenarios() {
     release || return
     is_deep || set -- --shard "$((0x$(sample_key | cut -c 1) % 4 + 1))/4"
-    check scenarios build-tests/faultline run scenarios/hazards scenarios/regressions --jobs "$jobs" -q "$@"
+    check scenarios build-tests/faultline run scenarios/hazards tests/core/hazards tests/core/regressions --jobs "$jobs" -q "$@"
     check first-run build-tests/faultline run scenarios/failures --param quick=true --jobs "$jobs" -q
     ! is_deep || check failures build-tests/faultline run scenarios/failures --jobs "$jobs" -q
     is_deep || set -- --seeds 250
@@ -162,7 +162,7 @@ step_determinism() {
         selection="--seeds 20"
     fi
     # shellcheck disable=SC2086 # The options are separate words.
-    check determinism sh tests/determinism.sh "$@" -- scenarios/failures scenarios/hazards $selection
+    check determinism sh tests/determinism.sh "$@" -- scenarios/failures scenarios/hazards tests/core/hazards $selection
 }
 
 step_sanitizers() {

@@ -4,7 +4,7 @@
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 scenario "a member is missing: the quorum serves, the late one completes it" {
-  claims = { "bootstrap.all" }, note = require("guarantees").notes["bootstrap.all"],
+  claims = { "bootstrap.all" }, note = require("faultline.guarantees").notes["bootstrap.all"],
   seeds = 20,
   cluster = { members = 3, start = "none" },
   run = function(c)

@@ -3,7 +3,7 @@
 -- member.
 -- See https://etcd.io/docs/v3.5/tuning/
 
-local common, guarantees = require "common", require "guarantees"
+local common, guarantees = require "common", require "faultline.guarantees"
 local H, E, STEP_DOWN = common.H, common.E, guarantees.latest_step_down(common.E)
 
 -- Below E - H the first heartbeat after the stall comes before any timer can end; above

@@ -3,7 +3,7 @@
 -- or be overwritten. leader_lease.lua covers leases.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
-local common, guarantees = require "common", require "guarantees"
+local common, guarantees = require "common", require "faultline.guarantees"
 local H, E, REQUEST_TIMEOUT = common.H, common.E, common.REQUEST_TIMEOUT
 
 for _, n in ipairs { 3, 5, 7 } do

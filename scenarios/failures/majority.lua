@@ -3,7 +3,7 @@
 -- disaster.lua covers permanent loss.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
-local common, guarantees = require "common", require "guarantees"
+local common, guarantees = require "common", require "faultline.guarantees"
 local E, REQUEST_TIMEOUT, STEP_DOWN = common.E, common.REQUEST_TIMEOUT, guarantees.latest_step_down(common.E)
 
 -- q members, with the leader among them or not.

@@ -1,6 +1,6 @@
 -- What clients see in each of the five failures. These scenarios measure; the checkers decide their verdicts.
 -- scenarios/servers/claims/modes.lua injects the same faults into real servers.
-local common, guarantees = require "common", require "guarantees"
+local common, guarantees = require "common", require "faultline.guarantees"
 
 local OUTAGE, SEEDS = 8*s, common.seeds(101, 11)
 

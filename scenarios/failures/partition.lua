@@ -2,7 +2,7 @@
 -- and is replaced, and the smaller side catches up when the partition heals.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
-local common, guarantees = require "common", require "guarantees"
+local common, guarantees = require "common", require "faultline.guarantees"
 local H, E, STEP_DOWN = common.H, common.E, guarantees.latest_step_down(common.E)
 
 -- Some of those who may fail, at least one.

@@ -396,7 +396,7 @@ end
 
 -- Something that a disk does not recover from; only those that the atlas names. All of it
 -- is noticed. The last write that went astray before a crash is not, by anybody: that is
--- hazards/disk.lua.
+-- tests/core/hazards/disk.lua.
 function kinds.disk_failure(swarm)
   local m = #swarm.doomed > 0 and choose(swarm.doomed) or nil
   if not m or not swarm.is_beyond and (swarm.operators > 0 or swarm.is_moving) then return end

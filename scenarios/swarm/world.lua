@@ -39,8 +39,8 @@ local function cluster(is_beyond)
     heartbeat = heartbeat,
     election = election,
     election_spread = election * spread,
-    -- Not below everybody's: hazards/elections.lua shows why. And never the same each time: two that
-    -- tie once would tie for ever.
+    -- Not below everybody's: tests/core/hazards/elections.lua shows why. And never the same each time:
+    -- two that tie once would tie for ever.
     candidate_timeout = where("candidate_timeout", 15, { { election, 3 * election }, { election, 2 * election } }, nil),
     -- With it a member that alone can win may never stand: nobody can ask for progress then.
     backoff = where("backoff", 15, is_beyond and { 2, 4 } or { 1 }, 1),

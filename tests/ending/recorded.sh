@@ -100,9 +100,9 @@ mutant() {
 }
 
 test_case "mutants of the core"
-mutant LS21 scenarios/hazards/lock.lua --filter holders
-mutant watch-past scenarios/hazards/watch.lua --filter "quiet cluster"
-mutant L20 scenarios/hazards/network.lua --filter 'comes late'
+mutant LS21 tests/core/hazards/lock.lua --filter holders
+mutant watch-past tests/core/hazards/watch.lua --filter "quiet cluster"
+mutant L20 tests/core/hazards/network.lua --filter 'comes late'
 mutant N168 scenarios/swarm/everything.lua
 
 test_case "records"

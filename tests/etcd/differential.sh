@@ -17,5 +17,5 @@ for seed in $(seq $seeds); do
     sed -n 's/.* note .*reply//p' out >real
     diff model real >out || fail "seed $seed: the model (<) and etcd (>) differ"
 done
-on_etcd 0 ' 1 held' run "$root/scenarios/regressions/scale.lua" --scenario 'one large value on thin links' --seeds 1
+on_etcd 0 ' 1 held' run "$root/tests/core/regressions/scale.lua" --scenario 'one large value on thin links' --seeds 1
 finish

@@ -1,5 +1,5 @@
 -- A bootstrap fails. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common, guarantees = require "common", require "guarantees"
+local common, guarantees = require "common", require "faultline.guarantees"
 
 ---The documented remedy.
 ---@param c faultline.cluster

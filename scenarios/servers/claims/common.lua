@@ -3,7 +3,7 @@
 --
 -- Whatever another system may rightly do otherwise belongs in a claim() block. Such a block may end at any
 -- expectation, so the code after it must not depend on its completion.
-local common, guarantees = {}, require "guarantees"
+local common, guarantees = {}, require "faultline.guarantees"
 
 ---etcd and its model are held to details beyond a claim's sentence, and their roles are known without polling.
 ---@type boolean

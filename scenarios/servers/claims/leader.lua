@@ -1,5 +1,5 @@
 -- The leader fails. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common, elections, guarantees = require "common", require "elections", require "guarantees"
+local common, elections, guarantees = require "common", require "elections", require "faultline.guarantees"
 
 ---@return number seconds by which polling may delay the news of a leader
 local function poll_delay() return common.on_etcd(0) or math.max(E / 2, 0.5*s) end

@@ -1,6 +1,6 @@
 -- What clients see in each of the five failures. These scenarios measure; the checkers decide their verdicts.
 -- `run --cluster` runs this file, with further rows for the described cluster.
-local common, guarantees, topology = require "common", require "guarantees", require "topology"
+local common, guarantees, topology = require "common", require "faultline.guarantees", require "topology"
 local stalls = require "stalls"
 
 local described = cluster_description()

@@ -1,5 +1,5 @@
 -- The network partitions. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common, elections, guarantees = require "common", require "elections", require "guarantees"
+local common, elections, guarantees = require "common", require "elections", require "faultline.guarantees"
 
 ---A member that redirects or forwards reads shows its log only when a write depends on it, and its store only when
 ---it leads.

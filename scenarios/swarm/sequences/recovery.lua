@@ -107,7 +107,7 @@ end
 local function address_by_snapshot(swarm, leader, m, prober)
   local c, E, count = swarm.c, swarm.world.cluster.election, setup.writes_to_compact(swarm)
   -- The moved member cannot receive snapshots yet, so the update must commit without it.
-  if not count or #setup.voters(c) < 5 or not setup.may_change(swarm, "server") then return false end
+  if not count or #setup.voters(c) < 5 or not setup.may_change(swarm, "model") then return false end
   local within, other = { within = 30 * E + 60*s, every = 100*ms }, choose(setup.others(setup.voters(c), leader, m))
   swarm.moves = swarm.moves + 1
   c:isolate(m)

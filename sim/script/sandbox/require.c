@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/used_files.h"
 #include "sim/script/file.h"
+#include "sim/script/modules.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/value.h"
@@ -121,8 +122,13 @@ static int call_require(lua_State *lua)
     lua_pushvalue(lua, 1);
     lua_pushboolean(lua, 0);
     lua_rawset(lua, lua_upvalueindex(1));
-    script_source_load(lua, find_module(lua, name));
-    lua_call(lua, 0, 1);
+    if (strcmp(name, "faultline.guarantees") == 0) {
+        lua_newtable(lua);
+        script_module_open(lua, "guarantees");
+    } else {
+        script_source_load(lua, find_module(lua, name));
+        lua_call(lua, 0, 1);
+    }
     if (lua_isnil(lua, -1)) {
         lua_pop(lua, 1);
         lua_pushboolean(lua, 1);

@@ -72,6 +72,7 @@ scenario "bootstrap: whoever begins anew is of no cluster before it has found on
     c:bootstrap { only = { m } }
     expect(m.alive and not m.cluster_id)
     expect(m.member_id == known, "the member id remains available for removal")
+    sleep(100*ms)
     c:heal()
     eventually(function() return not m.alive end, { within = 30*s }) -- Refused: the others know its name.
   end,

@@ -1,7 +1,6 @@
 -- The conditions, bounds and qualifications of the claims that the model and real etcd have in common. A scenario adds
 -- its own margin, since it observes a server less exactly than the model.
--- Edit this file in scenarios/failures. `REWRITE=1 sh tests/guarantees.sh` copies it to scenarios/servers/claims,
--- because `require` stays within a folder and a link would not survive `cp -r`.
+-- The shipped scenarios load this module as "faultline.guarantees", so that a copy of one folder still runs.
 local guarantees = {}
 
 ---Where etcd's documentation says more than is true, by claim.

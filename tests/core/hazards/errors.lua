@@ -58,7 +58,7 @@ scenario "errors: each has its own" {
 
 -- A leader that applies far behind what it commits takes no more.
 scenario "errors: too many requests" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "errors" }, seeds = 1,
   cluster = { members = 1 },
   run = function(c)

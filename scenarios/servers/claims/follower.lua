@@ -1,5 +1,5 @@
 -- A minority of followers fails. See https://etcd.io/docs/v3.5/op-guide/failures/
-local common, guarantees = require "common", require "guarantees"
+local common, guarantees = require "common", require "faultline.guarantees"
 
 scenario "a follower fails and the others keep serving" {
   claims = { "minority.progress", "minority.disconnect" },

@@ -139,7 +139,7 @@ scenario "disk: one disk is full" {
 -- A log that holds room ahead finds its disk full between two records, not within one:
 -- the reason says so, and nothing that was promised is half there.
 scenario "disk: one disk is full, with room held ahead" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "disk", "full" }, seeds = 10,
   cluster = { members = 3, segment = 16*KiB, preallocate = 4*KiB },
   run = function(c)
@@ -307,7 +307,7 @@ scenario "disk: a drive lies about sync" {
 for _, part in ipairs { "log", "data" } do
   scenario("disk: the log has its own, and the " .. part .. " disk hangs") {
     tags = { "disk", "stall" }, seeds = 20,
-    needs = part == "data" and { "server" } or nil, -- Another core's store has no commits.
+    needs = part == "data" and { "model" } or nil, -- Another core's store has no commits.
     cluster = { members = 3, commit_interval = 100*ms },
     disk = { log_apart = true },
     run = function(c)

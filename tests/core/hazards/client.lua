@@ -118,7 +118,7 @@ scenario "client: a watch may ask for a leader" {
 
 -- Raft drops proposals during a transfer, here to an unresponsive member.
 scenario "client: a write that was dropped is reported, and not made" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "client", "transfer" }, seeds = 20,
   cluster = { members = 3 },
   run = function(c)
@@ -165,7 +165,7 @@ scenario "client: endpoints follow the membership" {
 -- A member restarts at a new address. Its outgoing connections work, but it receives no snapshot until its URL is
 -- updated.
 scenario "client: a member returns at another address" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "client", "membership" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10 },
   run = function(c)

@@ -152,7 +152,7 @@ scenario "snapshot: who was away catches up while the others write" {
 for away, needs in pairs { [300] = false, [700] = true } do
   scenario("snapshot: a follower is " .. away .. " entries behind, 500 are kept") {
     tags = { "snapshot" }, seeds = 10,
-    needs = { "server" }, -- Another core keeps what it likes.
+    needs = { "model" }, -- Another core keeps what it likes.
     cluster = { members = 3, catchup_entries = 500 },
     run = function(c)
       local leader = c:await_leader { within = 10*s }

@@ -3,7 +3,7 @@
 -- survivors absorb the load.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
-local common, guarantees = require "common", require "guarantees"
+local common, guarantees = require "common", require "faultline.guarantees"
 local E, STEP_DOWN = common.E, guarantees.latest_step_down(common.E)
 
 for _, n in ipairs { 3, 5, 7 } do

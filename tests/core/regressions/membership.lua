@@ -152,7 +152,7 @@ scenario "membership: an answer to the process before" {
 -- Whoever leads at a new address hears of a change that another member was asked for, as of any
 -- proposal: it could not be told where it lives. Found by swarm/everything.lua, seed 1459.
 scenario "membership: a leader that has moved is told where it lives" {
-  tags = { "membership", "address" }, seeds = 20, needs = { "server" },
+  tags = { "membership", "address" }, seeds = 20, needs = { "model" },
   cluster = { members = 3 },
   run = function(c)
     local m = c:await_leader { within = 10*s }
@@ -175,7 +175,7 @@ local function lag(c, leader)
 end
 
 scenario "membership: a learner that is away is not promoted by a leader that lags" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "membership", "learner" }, seeds = 10,
   cluster = { members = 3 },
   run = function(c)
@@ -190,7 +190,7 @@ scenario "membership: a learner that is away is not promoted by a leader that la
 }
 
 scenario "membership: a leader that lags adds nobody while a member is away" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "membership" }, seeds = 10,
   cluster = { members = 3 },
   run = function(c)
@@ -206,7 +206,7 @@ scenario "membership: a leader that lags adds nobody while a member is away" {
 
 -- Whoever passes a change on dies, begins anew, and passes on the next one before the first is answered.
 scenario "membership: an answer to an earlier life is nobody's" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "membership" }, seeds = 100,
   limit = 1*hour, cluster = { members = 3, max_learners = 4 },
   run = function(c)

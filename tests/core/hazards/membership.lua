@@ -62,7 +62,7 @@ scenario "members come and go under load" {
 }
 
 scenario "what does not fit is refused" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "hazards", "membership" },
   seeds = 20,
   cluster = { members = 3 },

@@ -2,7 +2,7 @@
 
 -- A restarted member publishes its name through the log before serving, so without a quorum it serves nothing.
 scenario "server: who starts again without a quorum serves nobody" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "server", "restart" }, seeds = 10, tolerance = "exceeded",
   cluster = { members = 3 },
   run = function(c)
@@ -25,7 +25,7 @@ scenario "server: who starts again without a quorum serves nobody" {
 
 -- Only a newly elected leader attributes a timeout to a leader failure.
 scenario "server: what a timeout is called" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "server", "timeout" }, seeds = 10, tolerance = "exceeded",
   cluster = { members = 3 },
   run = function(c)
@@ -84,7 +84,7 @@ scenario "server: transactions that are as old as their member" {
 
 -- A write during a leadership transfer fails definitely and is not retried.
 scenario "server: a write is dropped while leadership is handed over" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "server", "transfer" }, seeds = 10,
   cluster = { members = 3 },
   run = function(c)
@@ -106,7 +106,7 @@ scenario "server: a write is dropped while leadership is handed over" {
 
 -- The health check counts a new voter or learner as down.
 scenario "server: nobody is added while one of three is down" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "server", "membership" }, seeds = 10,
   cluster = { members = 3 },
   run = function(c)
@@ -172,7 +172,7 @@ scenario "server: a leader loses its revocations, and leads again" {
 
 -- "Too many requests" applies only to requests that go through the log.
 scenario "server: a member that lags refuses writes alone" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "server", "overload" }, seeds = 5,
   cluster = { members = 3 },
   run = function(c)

@@ -121,7 +121,7 @@ scenario "the outgoing half goes its own way" {
 
 -- A snapshot stands for what its reader does not know yet: who votes, for one thing.
 scenario "a snapshot waits for its disk" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "hazards", "membership", "snapshot" },
   seeds = 30,
   cluster = { members = 3, snapshot_entries = 20, catchup_entries = 5 },
@@ -247,7 +247,7 @@ scenario "ways to join wrongly" {
 
 -- Who is promoted is needed before it knows: it votes as a learner.
 scenario "whoever was promoted votes before it knows" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "hazards", "membership" },
   seeds = 20,
   cluster = { members = 2, election = 300*ms, heartbeat = 50*ms },
@@ -278,7 +278,7 @@ scenario "whoever was promoted votes before it knows" {
 -- One member alone becomes two, and falls before the second knows of anything: the vote of
 -- whoever is in no term yet is needed.
 scenario "whoever has just joined votes without a log" {
-  needs = { "server" },
+  needs = { "model" },
   tags = { "hazards", "membership" },
   seeds = 10,
   cluster = { members = 1, election = 300*ms, heartbeat = 50*ms },
