@@ -26,8 +26,8 @@ files["**/*driver.lua"] = {
     "redirect", "try", "sha256", "hmac_sha256", "hex", "list_files",
   },
 }
-files["sim/shrink"] = { std = "lua54" }
-files["sim/drivers"] = { std = "lua54", read_globals = { "base64", "exec", "fail", "http", "random", "write_file" } }
+files["sim/explain/shrink"] = { std = "lua54" }
+files["sim/servers/drivers"] = { std = "lua54", read_globals = { "base64", "exec", "fail", "http", "random", "write_file" } }
 -- tests/findings/README.md explains these.
 files["tests/findings/rig"] = { std = "lua54", read_globals = { "check", "trips", "unless", "even_if", "with", "wait", "SECOND" } }
 files["tests/findings/pairs"] = files["tests/findings/rig"]

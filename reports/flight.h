@@ -10,7 +10,7 @@
 #ifndef REPORTS_FLIGHT_H
 #define REPORTS_FLIGHT_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 /* Open messages of one link that are remembered; the oldest are forgotten. */
 enum { REPORT_FLIGHT_MAX = 4096 };

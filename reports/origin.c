@@ -10,7 +10,7 @@
 #include "sim/base/bulk_hash.h"
 #include "sim/script/comparison/comparison.h"
 #include "sim/script/script.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -4,18 +4,14 @@
 
 faultline_library(sim
     NEEDS faultline::core PkgConfig::FAULTLINE_LUA
-    USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SECCOMP PkgConfig::FAULTLINE_ZLIB
-        PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS} m)
+    USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS} m)
 
 add_subdirectory(base)
-add_subdirectory(bench)
 add_subdirectory(campaign)
 add_subdirectory(check)
 add_subdirectory(check/workloads)
-add_subdirectory(disk)
 add_subdirectory(explain)
-add_subdirectory(guest)
-add_subdirectory(linux)
+add_subdirectory(explain/shrink)
 add_subdirectory(script)
 include(script/modules.cmake)
 add_subdirectory(script/deployment)
@@ -23,11 +19,13 @@ add_subdirectory(script/kubernetes)
 add_subdirectory(script/catalogue)
 add_subdirectory(script/lock_check)
 add_subdirectory(script/regression)
-add_subdirectory(shrink)
-add_subdirectory(target)
-add_subdirectory(trace)
 add_subdirectory(world)
 add_subdirectory(world/diagnosis)
+add_subdirectory(world/disk)
+add_subdirectory(world/guest)
+add_subdirectory(world/target)
+add_subdirectory(world/trace)
+add_subdirectory(servers)
 
 if(FAULTLINE_SANITIZE)
     target_sources(faultline_sim PRIVATE world/memory/heap_malloc.c world/memory/pool_malloc.c)

@@ -13,7 +13,8 @@
 # Inside core/member includes point down as well: a file knows those of the floors below its
 # own, and state.h with all that this one includes.
 #
-# Each folder of sim has a README.md, whose paragraph "This folder may use …" names the folders of its rows.
+# A unit is one of the eight folders of sim, or a folder in `units` below. It is no part of the folder above it. Each has a
+# README.md, whose paragraph "This folder may use …" names the folders of its rows.
 set -eu
 cd "$1"
 
@@ -34,8 +35,11 @@ if grep -rnE "\\b($core_functions)\\(" --include='*.[ch]' sim/check; then
     exit 1
 fi
 
+units=$(echo sim/*/ sim/servers/*/ sim/world/disk/ sim/world/guest/ sim/world/target/ sim/world/trace/ sim/explain/shrink/ \
+    sim/cmd/bench/ sim/cmd/suites/)
 grep -rE '^ *# *include "' --include='*.[ch]' --include='*.def' --include='*.cpp' core sim reports |
-    sed 's|: *# *include "\([^"]*\)".*| \1|' | sort | awk -v readme=README.md -v folders="$(echo sim/*/)" '
+    sed 's|: *# *include "\([^"]*\)".*| \1|' | sort | awk -v readme=README.md \
+    -v folders="$units" '
 function allow(folder, list) {
     may[folder] = list
 }
@@ -56,45 +60,46 @@ BEGIN {
     allow("core/wire", "core/base/ " types)
     allow("core/client", "core/base/ core/wire/ " types)
     allow("core/member", "core/base/ core/raft/ core/wal/ core/kv/ core/lease/ core/wire/ core/disk.h core/host.h")
-    allow("sim/base", "core/base/bytes.h core/base/hash.h core/base/sha256.h")
+    allow("sim/base", "core/base/alloc.h core/base/bytes.h core/base/hash.h core/base/sha256.h")
     allow("sim/check", "core/ sim/base/ sim/check/models/ sim/check/histories/linear.h sim/check/histories/witness.h")
     allow("sim/check/histories", "core/base/ sim/base/ sim/check/models/ sim/check/markup.h sim/check/table.h")
     allow("sim/check/models", "core/base/ sim/base/ sim/check/markup.h sim/check/table.h")
-    allow("sim/disk", "core/base/ core/disk.h sim/base/")
-    allow("sim/linux", "core/base/ sim/base/ sim/disk/*")
-    allow("sim/yaml", "sim/base/")
-    allow("sim/deployment", "sim/base/ sim/deployment/")
-    allow("sim/deployment/compose", "sim/base/ sim/yaml/")
-    allow("sim/deployment/kubernetes", "sim/base/ sim/deployment/compose/")
-    allow("sim/image", "core/base/ sim/base/")
-    allow("sim/symbols", "core/base/ sim/base/")
-    allow("sim/guest", "core/ sim/base/")
-    allow("sim/trace", "core/ sim/base/ sim/world/options.h")
-    allow("sim/world", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/disk/* sim/guest/ sim/trace/ sim/world/ending/rules/ " \
-        "sim/check/client/final_reads.h sim/check/client/lease_host.h sim/check/client/other_clients.h sim/check/liveness/electability.h sim/check/raft/preconditions.h sim/check/workloads/operations.h sim/target/hooks.h sim/target/target.h")
+    allow("sim/world/disk", "core/base/ core/disk.h sim/base/")
+    allow("sim/servers", "core/ sim/base/ sim/check/ sim/script/ sim/world/")
+    allow("sim/servers/linux", "core/base/ sim/base/ sim/world/disk/*")
+    allow("sim/servers/yaml", "sim/base/")
+    allow("sim/servers/deployment", "sim/base/ sim/servers/deployment/")
+    allow("sim/servers/deployment/compose", "sim/base/ sim/servers/yaml/")
+    allow("sim/servers/deployment/kubernetes", "sim/base/ sim/servers/deployment/compose/")
+    allow("sim/servers/image", "core/base/ sim/base/")
+    allow("sim/servers/symbols", "core/base/ sim/base/")
+    allow("sim/world/guest", "core/ sim/base/")
+    allow("sim/world/trace", "core/ sim/base/ sim/world/options.h")
+    allow("sim/world", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/world/disk/* sim/world/guest/ sim/world/trace/ sim/world/ending/rules/ " \
+        "sim/check/client/final_reads.h sim/check/client/lease_host.h sim/check/client/other_clients.h sim/check/liveness/electability.h sim/check/raft/preconditions.h sim/check/workloads/operations.h sim/world/target/hooks.h sim/world/target/target.h")
     allow("sim/world/ending/rules", "core/ sim/base/ sim/check/check.h sim/check/quorums.h sim/check/workloads/writes.h sim/world/options.h")
-    allow("sim/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/guest/ sim/world/")
-    allow("sim/server", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/deployment/* sim/disk/* sim/image/* sim/linux/* sim/script/ sim/symbols/* sim/target/ sim/trace/* sim/world/ " \
-        "sim/check/client/other_clients.h sim/check/workloads/writes.h sim/debug/debug.h sim/deployment/kubernetes/kubernetes.h sim/linux/native/native.h sim/linux/process/refused.h")
-    allow("sim/etcd", "core/ sim/base/ sim/check/* sim/disk/* sim/linux/* sim/server/ sim/target/ sim/world/ sim/yaml/ " \
-        "sim/check/client/initial_store.h sim/check/client/other_clients.h sim/check/raft/observed/rules.h sim/trace/listener.h")
-    allow("sim/drivers", "core/ sim/base/ sim/check/* sim/check/finding/ sim/script/ sim/server/ sim/target/ sim/world/ " \
+    allow("sim/world/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/world/guest/ sim/world/")
+    allow("sim/servers/server", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/servers/deployment/* sim/world/disk/* sim/servers/image/* sim/servers/linux/* sim/script/ sim/servers/symbols/* sim/world/target/ sim/world/trace/* sim/world/ " \
+        "sim/check/client/other_clients.h sim/check/workloads/writes.h sim/servers/debug/debug.h sim/servers/deployment/kubernetes/kubernetes.h sim/servers/linux/native/native.h sim/servers/linux/process/refused.h")
+    allow("sim/servers/etcd", "core/ sim/base/ sim/check/* sim/world/disk/* sim/servers/linux/* sim/servers/server/ sim/world/target/ sim/world/ sim/servers/yaml/ " \
+        "sim/check/client/initial_store.h sim/check/client/other_clients.h sim/check/raft/observed/rules.h sim/world/trace/listener.h")
+    allow("sim/servers/drivers", "core/ sim/base/ sim/check/* sim/check/finding/ sim/script/ sim/servers/server/ sim/world/target/ sim/world/ " \
         "sim/campaign/claims.def sim/check/client/other_clients.h sim/check/client/swap.h " \
-        "sim/check/raft/observed/shown/shown.h sim/trace/details.h sim/trace/trail.h")
-    allow("sim/drivers/products.c", "sim/drivers/ sim/etcd/ sim/server/")
-    allow("sim/cluster", "core/ sim/base/ sim/check/* sim/etcd/ sim/server/")
-    allow("sim/suites", "core/ sim/base/ sim/campaign/ sim/check/finding/ sim/cmd/ sim/script/ sim/server/ sim/symbols/* sim/world/ sim/debug/debug.h")
-    allow("sim/debug", "core/base/ sim/base/ sim/linux/inspect.h sim/script/script.h sim/server/ sim/symbols/debugging.h")
-    allow("sim/script", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/target/* sim/trace/* sim/world/ sim/check/client/last_lease.h")
-    allow("sim/campaign", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/script/ sim/target/* sim/trace/* sim/world/")
-    allow("sim/shrink", "core/ sim/base/ sim/campaign/ sim/check/* sim/check/finding/ sim/script/ sim/target/* sim/trace/* sim/world/")
-    allow("sim/explain", "core/ sim/base/ sim/campaign/ sim/check/* sim/script/ sim/target/*")
-    allow("sim/bench", "core/ sim/")
+        "sim/check/raft/observed/shown/shown.h sim/world/trace/details.h sim/world/trace/trail.h")
+    allow("sim/servers/drivers/products.c", "sim/servers/drivers/ sim/servers/etcd/ sim/servers/server/")
+    allow("sim/servers/cluster", "core/ sim/base/ sim/check/* sim/servers/etcd/ sim/servers/server/")
+    allow("sim/cmd/suites", "core/ sim/base/ sim/campaign/ sim/check/finding/ sim/cmd/ sim/script/ sim/servers/server/ sim/servers/symbols/* sim/world/ sim/servers/debug/debug.h")
+    allow("sim/servers/debug", "core/base/ sim/base/ sim/servers/linux/inspect.h sim/script/script.h sim/servers/server/ sim/servers/symbols/debugging.h")
+    allow("sim/script", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/world/target/* sim/world/trace/* sim/world/ sim/check/client/last_lease.h")
+    allow("sim/campaign", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/script/ sim/world/target/* sim/world/trace/* sim/world/")
+    allow("sim/explain/shrink", "core/ sim/base/ sim/campaign/ sim/check/* sim/check/finding/ sim/script/ sim/world/target/* sim/world/trace/* sim/world/")
+    allow("sim/explain", "core/ sim/base/ sim/campaign/ sim/check/* sim/script/ sim/world/target/*")
+    allow("sim/cmd/bench", "core/ sim/")
     allow("sim/cmd", "core/ sim/ reports/")
     allow("reports", "core/ sim/")
     hide("sim/world/diagnosis/journal.h")
-    hide("sim/check/consistency.h sim/check/markup.h sim/check/table.h sim/disk/strict_state.h sim/image/folder_archive.h")
-    hide("sim/linux/backend.h sim/linux/kernel.h sim/symbols/go_table.h sim/trace/format.h")
+    hide("sim/check/consistency.h sim/check/markup.h sim/check/table.h sim/world/disk/strict_state.h sim/servers/image/folder_archive.h")
+    hide("sim/servers/linux/backend.h sim/servers/linux/kernel.h sim/servers/symbols/go_table.h sim/world/trace/format.h")
     floor("self answers conf_change cluster commit_index")
     floor("contacts stores watches greeting database")
     floor("proposals")
@@ -132,7 +137,20 @@ function folder_of(path) {
     }
     return path
 }
+# The innermost unit of a path; outside sim, its first two names.
+function unit_of(path,    list, names, i, unit) {
+    for (i = split(folders, list, " "); i > 0; i--) {
+        if (index(path "/", list[i]) == 1 && length(list[i]) > length(unit) + 1) {
+            unit = substr(list[i], 1, length(list[i]) - 1)
+        }
+    }
+    split(path, names, "/")
+    return unit != "" ? unit : names[2] == "" ? names[1] : names[1] "/" names[2]
+}
 function fits(target, pattern) {
+    if (pattern ~ /^sim\/./ && index(target, substr(pattern, 1, 8)) == 1 && unit_of(target) != unit_of(pattern)) {
+        return 0
+    }
     if (sub(/\*$/, "", pattern)) {
         return index(target, pattern) == 1 && substr(target, length(pattern) + 1) !~ /\// && !(target in is_hidden)
     }
@@ -142,11 +160,11 @@ function fits(target, pattern) {
     folder = folder_of($1)
     good = folder_of($2) == folder
     # Targets implement the machines of a world, so they see its inside.
-    is_friend = folder ~ /^sim\/(target|server)$/ && $2 == "sim/world/inside.h"
+    is_friend = folder ~ /^sim\/(world\/target|servers\/server)$/ && $2 == "sim/world/inside.h"
     # Drivers and the debugger work on the machines of the server target.
-    is_friend = is_friend || (folder ~ /^sim\/(cluster|debug|drivers|etcd)$/ && $2 == "sim/server/state.h")
+    is_friend = is_friend || (folder ~ /^sim\/servers\/(cluster|debug|drivers|etcd)$/ && $2 == "sim/servers/server/state.h")
     # Drivers in Lua run in the sandbox of scenarios, and attach to containers.
-    is_friend = is_friend || (folder == "sim/drivers" && ($2 == "sim/script/state.h" || $2 == "sim/server/containers/inside.h"))
+    is_friend = is_friend || (folder == "sim/servers/drivers" && ($2 == "sim/script/state.h" || $2 == "sim/servers/server/containers/inside.h"))
     if (!good && !is_friend && $2 ~ /\/(state|inside)\.h$/) {
         printf "%s: found include \"%s\", expected no other folder to see the inside of that one\n", $1, $2
         status = 1
@@ -156,9 +174,9 @@ function fits(target, pattern) {
         good = good || fits($2, patterns[i])
     }
     is_used[folder, $2] = 1
-    # Rows that admit all of sim do not reach the top layer.
-    owner = folder_of($2)
-    if (owner != folder && (owner == "sim/suites" || (owner == "sim/cluster" && folder != "sim/cmd"))) {
+    # Rows that admit all of sim reach neither the commands nor the real servers.
+    if (($2 ~ /^sim\/cmd\// && $1 !~ /^sim\/cmd\//) || ($2 ~ /^sim\/servers\// && $1 !~ /^sim\/(cmd|servers)\//) ||
+        (folder_of($2) == "sim/cmd/suites" && folder != "sim/cmd/suites")) {
         good = 0
     }
     if ($2 !~ /\//) {
@@ -179,12 +197,11 @@ $1 ~ /^core\/member\// && $2 ~ /^core\/member\// && $2 !~ /\/(state|member|engin
         status = 1
     }
 }
-# Reduces each pattern of a folder and its subfolders to its first two names.
+# Reduces each pattern of a unit to the unit that it admits.
 function collect_allowed(folder, allowed,    row, patterns, names, i, unit) {
     for (row in may) {
-        for (i = index(row "/", folder) == 1 ? split(may[row], patterns, " ") : 0; i > 0; i--) {
-            split(patterns[i], names, "/")
-            unit = names[2] == "" ? names[1] : names[1] "/" names[2]
+        for (i = unit_of(row) "/" == folder ? split(may[row], patterns, " ") : 0; i > 0; i--) {
+            unit = unit_of(patterns[i])
             if (unit "/" != folder) {
                 allowed[unit] = 1
             }

@@ -86,7 +86,7 @@ lint_tidy() {
         >/dev/null || return
     # Adapters include the contract by its installed path.
     mkdir -p build-lint/include/faultline
-    cp sim/guest/core.h build-lint/include/faultline/core.h
+    cp sim/world/guest/core.h build-lint/include/faultline/core.h
     # The static analyser's default budget per function takes ten times as long.
     [ "${FAULTLINE_DEEP:-}" = 1 ] && nodes=225000 || nodes=10000
     # The other builds compile files in groups, and so without -Wshadow.

@@ -15,7 +15,7 @@
 #include "sim/campaign/options.h"
 #include "sim/check/evidence.h"
 #include "sim/script/experiment/figure_text.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/base/utf8.h"
-#include "sim/trace/details.h"
+#include "sim/world/trace/details.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/relevant.h"
-#include "sim/trace/details.h"
+#include "sim/world/trace/details.h"
 #include "sim/world/options.h"
 
 #include <inttypes.h>

@@ -9,8 +9,8 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
-#include "sim/trace/details.h"
-#include "sim/trace/event_text.h"
+#include "sim/world/trace/details.h"
+#include "sim/world/trace/event_text.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -11,7 +11,7 @@
 #define REPORTS_EXPORT_PERFETTO_H
 
 #include "reports/run.h"
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 #include <stdio.h>
 

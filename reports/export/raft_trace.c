@@ -2,7 +2,7 @@
 #include "reports/export/raft_trace.h"
 
 #include "sim/campaign/memory.h"
-#include "sim/trace/event_text.h"
+#include "sim/world/trace/event_text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

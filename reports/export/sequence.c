@@ -8,8 +8,8 @@
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
-#include "sim/trace/details.h"
-#include "sim/trace/event_text.h"
+#include "sim/world/trace/details.h"
+#include "sim/world/trace/event_text.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 #ifndef REPORTS_EXPORT_SEQUENCE_H
 #define REPORTS_EXPORT_SEQUENCE_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
 #ifndef REPORTS_HTML_DIVERGENCE_H
 #define REPORTS_HTML_DIVERGENCE_H
 
-#include "sim/trace/trace.h"
+#include "sim/world/trace/trace.h"
 
 enum { REPORT_PARTED_ROWS = 120 };
 

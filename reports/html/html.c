@@ -23,7 +23,7 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/units.h"
 #include "sim/campaign/verdicts/conclusion.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 
 #include <ctype.h>
 #include <inttypes.h>

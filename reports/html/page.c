@@ -31,8 +31,8 @@
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/check/finding/finding.h"
 #include "sim/script/run/account.h"
-#include "sim/trace/details.h"
-#include "sim/trace/event_text.h"
+#include "sim/world/trace/details.h"
+#include "sim/world/trace/event_text.h"
 
 #include <assert.h>
 #include <inttypes.h>

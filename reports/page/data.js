@@ -7,7 +7,7 @@ const about = JSON.parse(document.getElementById("about").textContent);
 const words = about.words;
 const GROUPS = { faults: 1, roles: 2, log: 4, applied: 8, leases: 16, calls: 32, messages: 64, streams: 128,
   disks: 256, starts: 512, output: 1024 };
-/* As in sim/trace/record.h. */
+/* As in sim/world/trace/record.h. */
 const TYPES = { number: 0, index: 1, term: 2, member: 3, id: 4, role: 5, message: 6, wire: 7, request: 8,
   status: 9, step: 10, time: 11, hex: 12 };
 /* A kind's number by its text. */
@@ -222,7 +222,7 @@ function valuesOf(slot) {
   return values;
 }
 
-/* The sentences of sim/trace/events.def, where their form is described: as `faultline
+/* The sentences of sim/world/trace/events.def, where their form is described: as `faultline
  * replay -v` says it, without time and machine. */
 function eventText(slot) {
   const sentence = about.kinds[data.kind[slot]].says;

@@ -16,7 +16,7 @@ libraft:
 	$(CC) $(CFLAGS) -Iinclude -shared -o $@ $<
 
 # The same include path as in an installation.
-include/faultline/core.h: ../../sim/guest/core.h
+include/faultline/core.h: ../../sim/world/guest/core.h
 	mkdir -p $(@D)
 	cp $< $@
 

@@ -17,7 +17,7 @@
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/verdicts/demand.h"
 #include "sim/campaign/verdicts/reasons.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -25,7 +25,7 @@
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/script/run/interim.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/memory/heap.h"
 #include "sim/world/world.h"
 

@@ -8,7 +8,7 @@
 #include "sim/check/signature.h"
 #include "sim/script/lock_check/lock_check.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>

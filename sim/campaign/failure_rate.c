@@ -3,7 +3,7 @@
 
 #include "sim/campaign/memory.h"
 #include "sim/campaign/workers/pool.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include "sim/base/console.h"
 #include "sim/base/text.h"
 #include "sim/campaign/claims.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 #ifndef SIM_CAMPAIGN_NAMES_H
 #define SIM_CAMPAIGN_NAMES_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 #include <stdio.h>
 #include "sim/world/options.h"

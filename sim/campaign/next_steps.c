@@ -7,7 +7,7 @@
 #include "sim/campaign/verdicts/reasons.h"
 #include "sim/script/bounds.h"
 #include "sim/script/comparison/comparison.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 

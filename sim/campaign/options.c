@@ -7,7 +7,7 @@
 #include "sim/campaign/plan.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/date.h"
 #include "sim/world/faults/table.h"
 #include "sim/world/plant/kinds.h"

@@ -9,7 +9,7 @@
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/watchdog.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <inttypes.h>
 #include <signal.h>

@@ -13,7 +13,7 @@
 #include "sim/campaign/turns.h"
 #include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/workers/load_watchdog.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <errno.h>

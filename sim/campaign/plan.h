@@ -37,7 +37,7 @@ struct campaign_plan_options {
     const uint64_t *trials; /* How many seeds each unit has, in the plan's order; NULL: nobody says. */
     bool is_endless; /* Seeds go on (from 1 unless said) until somebody stops. */
     enum campaign_plan_kind kind;
-    const char *core;         /* NULL: ours; else whose (sim/guest/load.h), */
+    const char *core;         /* NULL: ours; else whose (sim/world/guest/load.h), */
     const char *core_options; /* and what it is told, or NULL. */
     uint32_t shard;           /* From 1. */
     uint32_t shard_count; /* 0: all is ours. */

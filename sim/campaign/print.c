@@ -43,7 +43,7 @@
 #include "sim/script/bounds.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -8,7 +8,7 @@
 #include "sim/base/private_values.h"
 #include "sim/campaign/result.h"
 #include "sim/script/run/account.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdatomic.h>

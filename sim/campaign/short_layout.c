@@ -19,8 +19,8 @@
 #include "sim/script/comparison/comparison.h"
 #include "sim/script/lock_check/lock_check.h"
 #include "sim/script/run/inputs.h"
-#include "sim/target/hooks.h"
-#include "sim/target/target.h"
+#include "sim/world/target/hooks.h"
+#include "sim/world/target/target.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,8 +2,8 @@
 #include "sim/cmd/cmd.h"
 
 #include "sim/campaign/print.h"
-#include "sim/server/apps/executions.h"
-#include "sim/server/machine/arguments.h"
+#include "sim/servers/server/apps/executions.h"
+#include "sim/servers/server/machine/arguments.h"
 
 #include <string.h>
 

@@ -3,11 +3,11 @@
 #include "sim/cmd/cmd.h"
 
 #include "sim/campaign/run_options.h"
-#include "sim/drivers/drivers.h"
-#include "sim/etcd/release.h"
+#include "sim/servers/drivers/drivers.h"
+#include "sim/servers/etcd/release.h"
 #include "sim/script/comparison/comparison.h"
-#include "sim/server/host/cache.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/host/cache.h"
+#include "sim/servers/server/server.h"
 
 #include <jansson.h>
 #include <stdio.h>

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
 #include "sim/base/nearest.h"
-#include "sim/bench/activity.h"
-#include "sim/bench/checkers.h"
-#include "sim/bench/history.h"
-#include "sim/bench/raft.h"
-#include "sim/bench/recovery.h"
-#include "sim/bench/world.h"
+#include "sim/cmd/bench/activity.h"
+#include "sim/cmd/bench/checkers.h"
+#include "sim/cmd/bench/history.h"
+#include "sim/cmd/bench/raft.h"
+#include "sim/cmd/bench/recovery.h"
+#include "sim/cmd/bench/world.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
@@ -14,8 +14,8 @@
 #include "sim/cmd/bench_scale.h"
 #include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"
-#include "sim/drivers/drivers.h"
-#include "sim/server/server.h"
+#include "sim/servers/drivers/drivers.h"
+#include "sim/servers/server/server.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 #include "sim/base/trim.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/script/script.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/server.h"
 
 #include <stdio.h>
 #include <stdlib.h>

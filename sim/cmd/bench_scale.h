@@ -3,7 +3,7 @@
 #ifndef SIM_CMD_BENCH_SCALE_H
 #define SIM_CMD_BENCH_SCALE_H
 
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 enum bench_scale {
     BENCH_PREPARED_MB, /* Members start with that `data`; one is replaced, and restarts. */

@@ -3,7 +3,7 @@
 
 #include "sim/campaign/workers/pool.h"
 #include "sim/script/script.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/server.h"
 
 #include <stdio.h>
 #include <sys/resource.h>

@@ -3,7 +3,7 @@
 #ifndef SIM_CMD_BENCH_SERVER_H
 #define SIM_CMD_BENCH_SERVER_H
 
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 struct bench_server_result {
     double idle;      /* Simulated seconds per CPU-second. */

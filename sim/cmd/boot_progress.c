@@ -5,7 +5,7 @@
 
 #include "sim/campaign/progress.h"
 #include "sim/campaign/workers/pool.h"
-#include "sim/drivers/drivers.h"
+#include "sim/servers/drivers/drivers.h"
 
 #include <inttypes.h>
 

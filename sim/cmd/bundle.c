@@ -6,7 +6,7 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/folder.h"
 #include "sim/cmd/pack.h"
-#include "sim/image/folder_archive.h"
+#include "sim/servers/image/folder_archive.h"
 
 #include <stdio.h>
 #include <stdlib.h>

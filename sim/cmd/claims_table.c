@@ -4,7 +4,7 @@
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/modes/print.h"
 #include "sim/campaign/verdicts/scenario_reasons.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <string.h>
 

@@ -2,10 +2,10 @@
 #include "sim/cmd/cluster_files.h"
 
 #include "sim/campaign/run_options.h"
-#include "sim/cluster/evidence.h"
+#include "sim/servers/cluster/evidence.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/file_kind.h"
-#include "sim/etcd/config/config.h"
+#include "sim/servers/etcd/config/config.h"
 #include "sim/script/cluster/evidence.h"
 
 #include <stdio.h>

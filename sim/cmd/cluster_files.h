@@ -5,7 +5,7 @@
 
 #include "sim/campaign/command.h"
 #include "sim/campaign/plan.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 /* Beside --cluster, turns each operand that is an operator's file into that option, so that `--cluster m*.txt` works. */
 void cmd_cluster_files_expand(struct campaign_command *command);

@@ -8,7 +8,7 @@
 #include "sim/cmd/plan.h"
 #include "sim/cmd/run.h"
 #include "sim/explain/explain.h"
-#include "sim/guest/core.h"
+#include "sim/world/guest/core.h"
 #include "sim/script/run/variation.h"
 
 /* Exit statuses: verdicts. */

@@ -8,7 +8,7 @@
 #include "sim/cmd/dry_run.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
-#include "sim/deployment/kubernetes/kubernetes.h"
+#include "sim/servers/deployment/kubernetes/kubernetes.h"
 #include "sim/script/deployment/compose.h"
 
 #include <assert.h>

@@ -4,7 +4,7 @@
 #define SIM_CMD_COMPOSE_H
 
 #include "sim/campaign/plan.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/server.h"
 
 /* The setters of --compose, --env and --cluster-domain. The target is a struct cmd_plan. */
 bool cmd_compose_set_file(void *target, const char *value);

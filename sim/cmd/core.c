@@ -3,9 +3,9 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/plan.h"
-#include "sim/guest/library/interpose.h"
-#include "sim/guest/load.h"
-#include "sim/target/target.h"
+#include "sim/world/guest/library/interpose.h"
+#include "sim/world/guest/load.h"
+#include "sim/world/target/target.h"
 
 #include <stdio.h>
 #include <stdlib.h>

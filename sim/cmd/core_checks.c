@@ -13,9 +13,9 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/embedded.h"
-#include "sim/guest/process/journal.h"
-#include "sim/target/target.h"
-#include "sim/trace/trace.h"
+#include "sim/world/guest/process/journal.h"
+#include "sim/world/target/target.h"
+#include "sim/world/trace/trace.h"
 #include "sim/world/world.h"
 
 #include <inttypes.h>

@@ -5,7 +5,7 @@
 #include "reports/db/db_functions.h"
 #include "reports/write_error.h"
 #include "sim/base/memory.h"
-#include "sim/server/host/functions.h"
+#include "sim/servers/server/host/functions.h"
 
 #include <errno.h>
 #include <string.h>

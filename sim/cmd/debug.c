@@ -8,7 +8,7 @@
 #include "sim/cmd/compose.h"
 #include "sim/cmd/inspect.h"
 #include "sim/cmd/native.h"
-#include "sim/server/machine/arguments.h"
+#include "sim/servers/server/machine/arguments.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -5,7 +5,7 @@
 #include "sim/check/evidence.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/plan.h"
-#include "sim/drivers/drivers.h"
+#include "sim/servers/drivers/drivers.h"
 #include "sim/script/run/inputs.h"
 
 #include <stdio.h>

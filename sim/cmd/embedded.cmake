@@ -36,7 +36,7 @@ set(embedded_files
     sim/cmd/new/rust/lib.rs
     sim/cmd/new/server/driver.lua
     sim/cmd/new/server/example-server.py
-    sim/guest/core.h)
+    sim/world/guest/core.h)
 set(embedded_rows "")
 foreach(path ${embedded_files})
     faultline_c_bytes(bytes ${path})

@@ -4,7 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/explain/experiments.h"
-#include "sim/server/host/functions.h"
+#include "sim/servers/server/host/functions.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/text_file.h"
-#include "sim/cluster/log_entry.h"
+#include "sim/servers/cluster/log_entry.h"
 
 #include <regex.h>
 #include <stdbool.h>

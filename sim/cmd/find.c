@@ -7,7 +7,7 @@
 #include "sim/base/read_file.h"
 #include "sim/campaign/command_line.h"
 #include "sim/cmd/plan.h"
-#include "sim/etcd/release.h"
+#include "sim/servers/etcd/release.h"
 #include "sim/script/catalogue/catalogue.h"
 
 #include <dirent.h>

@@ -7,7 +7,7 @@
 #include "sim/base/file_guard.h"
 #include "sim/cmd/request.h"
 #include "sim/cmd/sweep_files.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <dirent.h>
 #include <errno.h>

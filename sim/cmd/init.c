@@ -13,11 +13,11 @@
 #include "sim/cmd/init_examples.h"
 #include "sim/cmd/init_offers.h"
 #include "sim/cmd/workflow.h"
-#include "sim/drivers/drivers.h"
-#include "sim/etcd/release.h"
+#include "sim/servers/drivers/drivers.h"
+#include "sim/servers/etcd/release.h"
 #include "sim/script/define.h"
 #include "sim/script/deployment/compose.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/server.h"
 
 #include <errno.h>
 #include <fcntl.h>

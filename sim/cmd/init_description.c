@@ -8,9 +8,9 @@
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/file_kind.h"
-#include "sim/etcd/config/config.h"
+#include "sim/servers/etcd/config/config.h"
 #include "sim/script/cluster/evidence.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/server.h"
 
 #include <jansson.h>
 #include <limits.h>

@@ -3,8 +3,8 @@
 
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/compose.h"
-#include "sim/debug/capture.h"
-#include "sim/debug/debug.h"
+#include "sim/servers/debug/capture.h"
+#include "sim/servers/debug/debug.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -17,9 +17,9 @@
 #include "sim/campaign/verdicts/reasons.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
-#include "sim/server/host/cache.h"
-#include "sim/server/host/file_hash.h"
-#include "sim/server/machine/arguments.h"
+#include "sim/servers/server/host/cache.h"
+#include "sim/servers/server/host/file_hash.h"
+#include "sim/servers/server/machine/arguments.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -2,10 +2,10 @@
 #include "sim/cmd/cmd.h"
 
 #include "sim/campaign/plan.h"
-#include "sim/drivers/drivers.h"
+#include "sim/servers/drivers/drivers.h"
 #include "sim/script/run/posix_run.h"
-#include "sim/target/hooks.h"
-#include "sim/target/target.h"
+#include "sim/world/target/hooks.h"
+#include "sim/world/target/target.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #   faultline         the adapter contract: <faultline/core.h>
 #   faultline-core    the built-in core as a library: "core/library.h", -lfaultline_core
 #   find_package(faultline COMPONENTS core)   the same, as faultline::core
-install(FILES sim/guest/core.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
+install(FILES sim/world/guest/core.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/faultline)
 file(RELATIVE_PATH to_prefix /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 file(CONFIGURE OUTPUT faultline.pc @ONLY CONTENT [=[
 prefix=${pcfiledir}/@to_prefix@

@@ -7,7 +7,7 @@
 #include "sim/campaign/workers/pool.h"
 #include "sim/cmd/cmd.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/server/machine/native.h"
+#include "sim/servers/server/machine/native.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -7,34 +7,34 @@
 # tests link its objects.
 set(hot "^core/")
 # The simulation of cores, and what runs at each step.
-string(JOIN "|" warm "^sim/(base|disk|trace|target|check(/liveness|/observe|/raft|/service)?)/[^/]*$"
-    "^sim/world(/client|/ending|/faults|/memory|/network)?/[^/]*$"
-    "^sim/(bench|guest/(effects|library|storage))/|^sim/guest/[^/]*$"
+string(JOIN "|" warm "^sim/(base|check(/liveness|/observe|/raft|/service)?)/[^/]*$"
+    "^sim/world(/client|/disk|/ending|/faults|/guest|/memory|/network|/target|/trace)?/[^/]*$"
+    "^sim/(cmd/bench|world/guest/(effects|library|storage))/"
     "^sim/script/(bindings/point|run/life|run/tasks|state).c")
 # Files of those folders that have no samples in the profiles.
 string(JOIN "|" seldom
     "^sim/base/(affinity|budget|child_wait|console|csv|duration|error_line|file_|nearest|read_file|spelling|used_files)"
     "^sim/check/(deferred|markup|rule_names|settings|verdict)"
-    "^sim/disk/(chosen_files|export|torn_write)"
-    "^sim/guest/(label|load|membership|library/asan|library/mappings|library/source_location|library/statics)"
-    "^sim/trace/(details|diff|event_text)"
+    "^sim/world/disk/(chosen_files|export|torn_write)"
+    "^sim/world/guest/(label|load|membership|library/asan|library/mappings|library/source_location|library/statics)"
+    "^sim/world/trace/(details|diff|event_text)"
     "^sim/world/(bootstrap|deployment|disaster|export|options|registry|client/open_requests|ending/heal|ending/stall)"
     "^sim/world/faults/(disturbance|faults|settings|text|turns)")
 # What takes long only on large inputs.
 set(mild "^sim/check/(histories|models)/")
 # What runs at each system call, packet or request of a real server.
-set(busy "^sim/(check/client|drivers|linux|server/machine|world)/")
+set(busy "^sim/(check/client|servers/(drivers|linux|server/machine)|world)/")
 # What runs for each run of a campaign, in the process that collects the results.
 set(tallying "^sim/campaign/(campaign|counts|evidence|plan|result|turns)\\.c")
 # What runs once per command or failure.
 string(JOIN "|" cold "^reports/([^/]*$|activity/|ci/|html/|plot/|systems/)" "^sim/campaign/([^/]*$|exhaust/|modes/|timeline/|verdicts/)"
-    "^sim/(cluster|cmd|debug|deployment|explain|image|shrink|suites)/"
-    "^sim/(check/finding|etcd/config|linux/(inspect|ipc|native|proc)|world/(diagnosis|plant))/"
+    "^sim/(cmd|explain|servers/(cluster|debug|deployment|image))/"
+    "^sim/(check/finding|servers/etcd/config|servers/linux/(inspect|ipc|native|proc)|world/(diagnosis|plant))/"
     "^sim/script/(audit|catalogue|cluster|comparison|deployment|experiment|kubernetes|lock_check|prompt|regression)/"
-    "^sim/server/(apps|containers|host|kubernetes|members)/")
+    "^sim/servers/server/(apps|containers|host|kubernetes|members)/")
 
 set(targets faultline faultline_core faultline_sim faultline_server faultline_reports faultline_compose faultline_image
-    faultline_deployment faultline_kubernetes faultline_symbols)
+    faultline_deployment faultline_kubernetes faultline_linux faultline_symbols)
 
 if(FAULTLINE_QUICK_BUILD OR FAULTLINE_EDIT_BUILD)
     set(warm_options -O2 -fno-lto)

@@ -7,7 +7,7 @@
 #include "reports/db/db_costs.h"
 #include "sim/campaign/plan.h"
 #include "sim/cmd/line.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 enum { CMD_PARAMS_MAX = 64, CMD_FOLDER_MAX = 1024 };
 

@@ -2,8 +2,8 @@
 #include "sim/cmd/recorded.h"
 
 #include "sim/campaign/print.h"
-#include "sim/server/host/inputs.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/host/inputs.h"
+#include "sim/servers/server/server.h"
 
 #include <string.h>
 

@@ -40,9 +40,9 @@
 #include "sim/script/run/run.h"
 #include "sim/script/run/progress.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/trace/details.h"
-#include "sim/trace/format.h"
-#include "sim/trace/trace.h"
+#include "sim/world/trace/details.h"
+#include "sim/world/trace/format.h"
+#include "sim/world/trace/trace.h"
 
 #include <errno.h>
 #include <inttypes.h>

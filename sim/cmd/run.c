@@ -29,7 +29,7 @@
 #include "sim/cmd/request.h"
 #include "sim/cmd/server_checks.h"
 #include "sim/cmd/sweep_files.h"
-#include "sim/drivers/drivers.h"
+#include "sim/servers/drivers/drivers.h"
 #include "sim/script/diagnostics/run_warnings.h"
 
 #include <errno.h>

@@ -14,11 +14,11 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/last.h"
 #include "sim/cmd/server_hints.h"
-#include "sim/drivers/drivers.h"
+#include "sim/servers/drivers/drivers.h"
 #include "sim/script/catalogue/catalogue.h"
-#include "sim/server/machine/arguments.h"
-#include "sim/server/server.h"
-#include "sim/target/hooks.h"
+#include "sim/servers/server/machine/arguments.h"
+#include "sim/servers/server/server.h"
+#include "sim/world/target/hooks.h"
 
 #include <inttypes.h>
 #include <unistd.h>

@@ -6,7 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/file.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/server.h"
 
 #include <stdio.h>
 #include <stdlib.h>

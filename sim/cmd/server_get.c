@@ -3,7 +3,7 @@
 #include "sim/cmd/cmd.h"
 
 #include "sim/cmd/embedded.h"
-#include "sim/server/host/cache.h"
+#include "sim/servers/server/host/cache.h"
 
 #include <spawn.h>
 #include <stdio.h>

@@ -4,8 +4,8 @@
 #define SIM_CMD_SERVER_HINTS_H
 
 #include "sim/script/script.h"
-#include "sim/server/machine/arguments.h"
-#include "sim/server/server.h"
+#include "sim/servers/server/machine/arguments.h"
+#include "sim/servers/server/server.h"
 
 /* Zero-initialise. */
 struct cmd_attempts {

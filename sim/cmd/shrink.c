@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/memory.h"
 #include "sim/campaign/next_steps.h"
-#include "sim/shrink/shrink.h"
+#include "sim/explain/shrink/shrink.h"
 #include "reports/write_error.h"
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"

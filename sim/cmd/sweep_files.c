@@ -7,7 +7,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/cmd/commit.h"
 #include "sim/cmd/packaged_files.h"
-#include "sim/server/host/file_hash.h"
+#include "sim/servers/server/host/file_hash.h"
 
 #include <stdlib.h>
 #include <sys/stat.h>

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/memory.h"
-#include "sim/trace/trace.h"
+#include "sim/world/trace/trace.h"
 #include "sim/base/nearest.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
-#include "sim/trace/format.h"
+#include "sim/world/trace/format.h"
 
 #include <inttypes.h>
 #include <signal.h>

@@ -10,6 +10,8 @@
 # build. Rename the static then, or set SKIP_UNITY_BUILD_INCLUSION on its file.
 
 set(unity_files_max 24) # An edit compiles a whole group again.
+# These have groups of their own, because their static names also occur in the headers of their neighbours.
+set(unity_subfolders "sim/servers/[a-z]+|sim/world/(disk|guest|trace)|sim/cmd/(bench|suites)")
 
 # Sets `names` to a superset of what the text defines at file scope, and `macros` to its macros.
 function(unity_scan text)
@@ -100,7 +102,7 @@ function(faultline_unity target)
         cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY ${source_folder} NORMALIZE)
         cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE path)
         get_property(is_alone SOURCE ${source} TARGET_DIRECTORY ${target} PROPERTY SKIP_UNITY_BUILD_INCLUSION)
-        if(is_alone OR NOT path MATCHES "^(core|reports|sim/[a-z]+)/.*\\.c$")
+        if(is_alone OR NOT path MATCHES "^(core|reports|${unity_subfolders}|sim/[a-z]+)/.*\\.c$")
             continue()
         endif()
         set(folder ${CMAKE_MATCH_1})

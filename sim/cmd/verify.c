@@ -10,7 +10,7 @@
 #include "sim/cmd/folder.h"
 #include "sim/cmd/pack.h"
 #include "sim/cmd/plan.h"
-#include "sim/image/folder_archive.h"
+#include "sim/servers/image/folder_archive.h"
 
 #include <dirent.h>
 #include <inttypes.h>

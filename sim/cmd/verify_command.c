@@ -6,8 +6,8 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/run_options.h"
 #include "sim/cmd/plan.h"
-#include "sim/deployment/compose/compose.h"
-#include "sim/server/server.h"
+#include "sim/servers/deployment/compose/compose.h"
+#include "sim/servers/server/server.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "core/wal/text.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/file.h"
-#include "sim/etcd/wal_file.h"
+#include "sim/servers/etcd/wal_file.h"
 
 #include <assert.h>
 #include <inttypes.h>

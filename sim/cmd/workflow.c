@@ -5,7 +5,7 @@
 #include "sim/base/text.h"
 #include "sim/cmd/commit.h"
 #include "sim/cmd/find.h"
-#include "sim/etcd/release.h"
+#include "sim/servers/etcd/release.h"
 
 #include <assert.h>
 #include <ctype.h>

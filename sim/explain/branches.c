@@ -4,7 +4,7 @@
 #include "sim/campaign/workers/copies.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <string.h>
 

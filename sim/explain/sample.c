@@ -5,7 +5,7 @@
 #include "sim/campaign/workers/stop.h"
 #include "sim/explain/branches.h"
 #include "sim/explain/experiments.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <stdlib.h>
 

@@ -7,7 +7,7 @@
 #include "sim/script/run/run.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/value.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 
 #include <stdio.h>
 

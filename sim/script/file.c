@@ -14,7 +14,7 @@
 #include "sim/script/strict/axes.h"
 #include "sim/script/strict/lint.h"
 #include "sim/script/strict/replies.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <inttypes.h>

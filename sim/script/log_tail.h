@@ -3,7 +3,7 @@
 #ifndef SIM_SCRIPT_LOG_TAIL_H
 #define SIM_SCRIPT_LOG_TAIL_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 struct script_log_tail;
 

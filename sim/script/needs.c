@@ -5,7 +5,7 @@
 #include "sim/script/deployment/compose.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/run/run.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/native.h"
 #include "sim/world/option_support.h"
 
@@ -13,12 +13,12 @@
 
 const char *const script_offers[] = {
 #define CAPABILITY(name, lua, text) lua,
-#include "sim/target/capabilities.def"
+#include "sim/world/target/capabilities.def"
 };
 
 static const char *const texts[] = {
 #define CAPABILITY(name, lua, text) text,
-#include "sim/target/capabilities.def"
+#include "sim/world/target/capabilities.def"
 };
 
 /* What a driver must have in order to offer a capability. */

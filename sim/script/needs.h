@@ -5,7 +5,7 @@
 #define SIM_SCRIPT_NEEDS_H
 
 #include "sim/script/state.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 /* The names that `offers(name)` takes, by enum sim_capability, NULL-terminated. */
 extern const char *const script_offers[];

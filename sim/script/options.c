@@ -14,7 +14,7 @@
 #include "sim/script/params.h"
 #include "sim/script/strict/ignored_options.h"
 #include "sim/script/tape/taping.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/date.h"
 #include "sim/world/ending/evidence/intent.h"
 

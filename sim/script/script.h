@@ -6,7 +6,7 @@
 
 #include "sim/base/preemption.h"
 #include "sim/check/check.h"
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 #include "sim/world/world.h"
 
 enum { SCRIPT_TEXT_MAX = 1024 };

@@ -2,7 +2,7 @@
 #include "sim/world/deployment.h"
 
 #include "sim/base/text.h"
-#include "sim/disk/chosen_files.h"
+#include "sim/world/disk/chosen_files.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"

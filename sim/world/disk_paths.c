@@ -3,8 +3,8 @@
 
 #include "sim/base/environment.h"
 #include "sim/base/text.h"
-#include "sim/trace/details.h"
-#include "sim/trace/facts.h"
+#include "sim/world/trace/details.h"
+#include "sim/world/trace/facts.h"
 #include "sim/world/inside.h"
 
 enum { PATH_BYTES = 320 };

@@ -3,7 +3,7 @@
 #ifndef SIM_WORLD_DISK_PATHS_H
 #define SIM_WORLD_DISK_PATHS_H
 
-#include "sim/disk/observer.h"
+#include "sim/world/disk/observer.h"
 
 struct sim_machine;
 

@@ -6,9 +6,9 @@
 
 #include "core/client/client.h"
 #include "core/member/member.h"
-#include "sim/disk/disk.h"
-#include "sim/guest/guest.h"
-#include "sim/target/target.h"
+#include "sim/world/disk/disk.h"
+#include "sim/world/guest/guest.h"
+#include "sim/world/target/target.h"
 #include "sim/world/clock.h"
 #include "sim/world/deployment.h"
 #include "sim/world/memory/heap.h"
@@ -547,7 +547,7 @@ void sim_cover(struct sim_machine *machine, enum sim_fault fault);
 /* A client asks a member. */
 void sim_cover_asked(struct sim_machine *machine, const struct wire_request *request);
 enum sim_station sim_station_of(const struct sim_machine *machine);
-/* sim/target/guest.c: starts a member on an external core. */
+/* sim/world/target/guest.c: starts a member on an external core. */
 void sim_guest_begin(struct sim_machine *machine, const struct member_config *config, uint64_t local_ns);
 /* reach.c: up to `until_ns` something is done to it: nothing is demanded of it meanwhile. */
 void sim_disturb(struct sim_machine *machine, uint64_t until_ns);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/maintenance.h"
 
-#include "sim/trace/details.h"
+#include "sim/world/trace/details.h"
 #include "sim/world/client/lease_reader.h"
 #include "sim/world/inside.h"
 

@@ -3,7 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/raft/id_set.h"
 #include "sim/base/memory.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 #include "sim/world/activity/activity.h"
 #include "sim/world/ending/evidence/served.h"
 #include "sim/world/inside.h"

@@ -2,7 +2,7 @@
 #include "sim/world/option_support.h"
 
 #include "core/base/hash.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/inside.h"
 
 #include <assert.h>

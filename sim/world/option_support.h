@@ -3,7 +3,7 @@
 #ifndef SIM_WORLD_OPTION_SUPPORT_H
 #define SIM_WORLD_OPTION_SUPPORT_H
 
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/options.h"
 
 /* The last two are ways to run the three before them, and override their columns. */

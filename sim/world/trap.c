@@ -2,8 +2,8 @@
 #define _GNU_SOURCE /* sigaltstack, REG_RIP */
 #include "sim/world/trap.h"
 
-#include "sim/guest/library/source_location.h"
-#include "sim/guest/library/current_step.h"
+#include "sim/world/guest/library/source_location.h"
+#include "sim/world/guest/library/current_step.h"
 #include "sim/world/world.h"
 
 #include <assert.h>

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
-#include "sim/disk/chosen_files.h"
+#include "sim/world/disk/chosen_files.h"
 
 #include <string.h>
 

@@ -9,8 +9,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/campaign.h"
-#include "sim/drivers/drivers.h"
-#include "sim/server/server.h"
+#include "sim/servers/drivers/drivers.h"
+#include "sim/servers/server/server.h"
 #include "tests/calibration/figure.h"
 #include "tests/calibration/samples.h"
 

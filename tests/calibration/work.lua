@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The CPU time of etcd's operations, by its own metrics. Compare a simulated campaign with one under --native.
--- The weights in sim/linux/process/computation.c were chosen on the operations tagged "fitted" only.
+-- The weights in sim/servers/linux/process/computation.c were chosen on the operations tagged "fitted" only.
 
 local function cpu_time(c)
   local page = c:http("GET", "http://m1:2379/metrics").body

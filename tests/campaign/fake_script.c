@@ -10,7 +10,7 @@
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/script.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/faults/counts.h"
 
 #include <math.h>

@@ -92,7 +92,7 @@ gives 0 ' start-up step "ids": has computed the ids of the cluster and its membe
 has ' starts to time leases, as leader of term [0-9]*$'
 sed -n '/step_kinds.KIND_MAX. = /,/^}/p' "$root/sim/world/point.c" | grep -o '"[a-z]*"' | tr -d '"' | sort >steps
 has '^raft$' steps
-is "the explained steps" "$(cat steps)" "$(sed -n 's/.*{?text=\([a-z]*\)}: .*/\1/p' "$root/sim/trace/events.def" | sort)"
+is "the explained steps" "$(cat steps)" "$(sed -n 's/.*{?text=\([a-z]*\)}: .*/\1/p' "$root/sim/world/trace/events.def" | sort)"
 
 test_case "a CI log says what a pass has checked"
 (

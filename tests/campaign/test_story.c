@@ -2,7 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/timeline.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

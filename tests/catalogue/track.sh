@@ -30,7 +30,7 @@ gives 0 '^  #18089: ' merge two.db -o merged.db
 has '^  #15220: '
 
 test_case "the benchmark counts both"
-command_gives 0 '#15220,#18089' python3 "$root/sim/bench/fuzz_yield.py" 60 yield.db "$faultline" two-known-bugs.lua \
+command_gives 0 '#15220,#18089' python3 "$root/sim/cmd/bench/fuzz_yield.py" 60 yield.db "$faultline" two-known-bugs.lua \
     --faults none --known shipped --server etcd --server-binary "$etcd"
 has '^known bugs: 2$'
 

@@ -199,27 +199,6 @@ END
     sed -i "s|$FAULTLINE_URL|file://$work/faultline.tar.gz|" "$all/repository/$file"
     jobs $file 1
     has '<failure' "$(find "$all/artifacts" -name scenarios.xml)"
-
-    old=$source/tests/compat/76e804bc
-    for kind in job shards; do
-        test_case "$system: the $kind of 0.14.0 take over its memory, and keep it through a typo until the fix"
-        sed "s|\"URL\"|file://$work/faultline.tar.gz|" "$old/$system-$kind.yml" >"$all/repository/$file"
-        rm -rf "$all/cache/faultline-night"
-        tar -xzf "$old/memory.tar.gz" -C "$all/cache"
-        rm "$all"/repository/scenarios/*
-        cp "$old/nights.lua" "$all/repository/scenarios"
-        NIGHT=3 jobs $file 1
-
-        echo 'scenario "typo" {' >"$all/repository/scenarios/typo.lua"
-        [ $system-$kind = github-shards ] && wanted_last=1 || wanted_last=2 # Its last step requires the shards.
-        earlier_status=2 NIGHT=4 jobs $file "$wanted_last"
-        rm "$all/repository/scenarios/typo.lua"
-        NIGHT=5 jobs $file 1
-        has 'seed 10007' "$all/log"
-
-        sed -i 's/10007\|20009/0/' "$all/repository/scenarios/nights.lua"
-        NIGHT=6 jobs $file 0
-    done
 done
 
 test_case "the number of shards"

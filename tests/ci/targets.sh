@@ -72,7 +72,7 @@ cd ..
 test_case "a core's job shrinks its finding to a test"
 mkdir -p core/faultline
 cd core
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 "$compiler" -O1 -fPIC -shared -I. -o core.so "$root/tests/cores/small_raft.c"
 gives 0 "scenarios --core './core.so'" init --core ./core.so
 has "job-script)\" --core './core.so'$" .github/workflows/faultline.yml

@@ -1,6 +1,6 @@
 /* dump FILE: prints what Faultline reads from a Compose file, as JSON. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/deployment/compose/compose.h"
+#include "sim/servers/deployment/compose/compose.h"
 
 #include <stdio.h>
 

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
 #include "sim/base/random.h"
-#include "sim/deployment/compose/compose.h"
+#include "sim/servers/deployment/compose/compose.h"
 #include "tests/harness/law_seed.h"
 
 #include <stdio.h>

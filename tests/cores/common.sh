@@ -7,7 +7,7 @@ compiler=${2:-cc}
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 mkdir faultline
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 
 # build ARGUMENT…: compile core.so.
 build() { "$compiler" -g -fPIC -shared -o core.so "$@" -I.; }

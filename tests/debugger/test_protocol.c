@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/debug/debug.h"
-#include "sim/debug/protocol.h"
-#include "sim/server/protocols/buffer.h"
+#include "sim/servers/debug/debug.h"
+#include "sim/servers/debug/protocol.h"
+#include "sim/servers/server/protocols/buffer.h"
 
 #include <criterion/criterion.h>
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _GNU_SOURCE
 #include "sim/base/random.h"
-#include "sim/debug/stack_list.h"
+#include "sim/servers/debug/stack_list.h"
 
 #include <criterion/criterion.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
 #define _GNU_SOURCE
 #include "core/base/crc32c.h"
 #include "sim/base/random.h"
-#include "sim/etcd/wal_file.h"
-#include "sim/server/protocols/buffer.h"
+#include "sim/servers/etcd/wal_file.h"
+#include "sim/servers/server/protocols/buffer.h"
 
 #include <criterion/criterion.h>
 #include <stdlib.h>

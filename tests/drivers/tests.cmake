@@ -15,7 +15,7 @@ foreach(name boot_cache cases declarations disk first_boot forms grpc leaders ma
 endforeach()
 
 foreach(name commands formats replies shapes transport)
-    faultline_test_script(drivers_laws_${name} "script" lua_laws/run.sh $<TARGET_FILE:faultline> sim/drivers drivers/laws/${name}.lua)
+    faultline_test_script(drivers_laws_${name} "script" lua_laws/run.sh $<TARGET_FILE:faultline> sim/servers/drivers drivers/laws/${name}.lua)
 endforeach()
 foreach(part replies founders leases table)
     faultline_test_script(drivers_habits_${part} "server" drivers/habits/cases.sh $<TARGET_FILE:faultline> ${part})

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/campaign/verdicts/scenario_reasons.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "tests/ending/campaign_rig.h"
 #include "tests/ending/law.h"
 

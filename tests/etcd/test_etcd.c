@@ -1,10 +1,10 @@
 /* The decoders of etcd's protocols, on examples and on seeded mutations of them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/text.h"
-#include "sim/etcd/codec.h"
-#include "sim/etcd/etcd.h"
-#include "sim/etcd/log_line.h"
-#include "sim/etcd/rafthttp.h"
+#include "sim/servers/etcd/codec.h"
+#include "sim/servers/etcd/etcd.h"
+#include "sim/servers/etcd/log_line.h"
+#include "sim/servers/etcd/rafthttp.h"
 
 #include <criterion/criterion.h>
 #include <stdlib.h>

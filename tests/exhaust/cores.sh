@@ -29,7 +29,7 @@ gives 0 'steps survived (' run lies.lua --exhaust crash --checks client
 gives 1 'failed: power_off of m1' run lies.lua --exhaust power_off --checks client
 
 mkdir faultline
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 "$2" -shared -fPIC -O1 -I. -o paxos.so "$root/scenarios/cores/paxos/paxos.c"
 gives 0 '2 held, 0 did not' run "$procedures/first-start.lua" --core ./paxos.so --exhaust all
 finish

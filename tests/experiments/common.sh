@@ -29,6 +29,6 @@ slow_elections() { sed -i 's/now + self.election/now + 3 * self.election/' raft.
 # build_core [ARGUMENT…]: core.so is the tutorial's Raft in C.
 build_core() {
     mkdir -p faultline
-    cp "$root/sim/guest/core.h" faultline
+    cp "$root/sim/world/guest/core.h" faultline
     "$compiler" -fPIC -shared -I. -o core.so "$root/scenarios/cores/tutorial/snapshots.c" "$@"
 }

@@ -29,7 +29,7 @@ runs 1 'within [0-9]*s$' "$cut c:await_leader()" 'network = { tcp = true },'
 
 test_case "an external core"
 mkdir faultline
-cp "$cases/../../../sim/guest/core.h" faultline
+cp "$cases/../../../sim/world/guest/core.h" faultline
 "$2" -shared -fPIC -I. -o paxos.so "$cases/../../../scenarios/cores/paxos/paxos.c"
 gives 0 ' 1 held' run "$cases/random.lua" --core ./paxos.so --seeds $seeds --jobs 1
 

@@ -65,7 +65,7 @@ cmp native/report.xml arm64/report.xml || fail "the reports differ"
 test_case "an adapter"
 adapter=$source/scenarios/cores/tutorial/snapshots.c
 mkdir -p include/faultline
-cp "$source/sim/guest/core.h" include/faultline
+cp "$source/sim/world/guest/core.h" include/faultline
 gcc -O2 -shared -fPIC -Iinclude "$adapter" -o native/core.so
 aarch64-linux-gnu-gcc -O2 -shared -fPIC -Iinclude "$adapter" -o arm64/core.so
 on_both 0 run "$source/scenarios/cores/raft.lua" --core ./core.so --seeds 1 -v

@@ -13,7 +13,7 @@ SOURCES = {
     "faults": "sim/world/faults/faults.def",
     "options": "sim/world/option_support.def",
     "aspects": "sim/world/faults/amounts.c",
-    "fields": "sim/drivers/declaration.lua",
+    "fields": "sim/servers/drivers/declaration.lua",
 }
 LEFT_OUT = re.compile(r"\b(SCRIPT|SCRIPT_IF|ASKED|HAS_FAULTS)\b")
 

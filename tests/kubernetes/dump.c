@@ -1,7 +1,7 @@
 /* dump FILE [SERVER]: prints what Faultline reads from a manifest, as JSON. The status is 1 after a refusal,
  * and 2 if the file would be taken for a Compose file. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/deployment/kubernetes/kubernetes.h"
+#include "sim/servers/deployment/kubernetes/kubernetes.h"
 
 #include <stdio.h>
 

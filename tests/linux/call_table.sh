@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# call_table.sh: the manual's tables of system calls and socket options are what sim/linux/calls.def and
-# sim/linux/net/options.def say. REWRITE=1 updates them.
+# call_table.sh: the manual's tables of system calls and socket options are what sim/servers/linux/calls.def and
+# sim/servers/linux/net/options.def say. REWRITE=1 updates them.
 # shellcheck disable=SC2129
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -33,7 +33,7 @@ END {
         }
     }
     print "| " names["full"] " | full | |"
-}' "$root/sim/linux/calls.def" >>"$made"
+}' "$root/sim/servers/linux/calls.def" >>"$made"
 
 printf '\n%s\n' "$(sed -n '/^## Control messages/,/^<!-- Generated/p' "$page")" >>"$made"
 LC_ALL=C awk '
@@ -59,7 +59,7 @@ END {
             }
         }
     }
-}' "$root/sim/linux/net/options.def" >>"$made"
+}' "$root/sim/servers/linux/net/options.def" >>"$made"
 
 if [ "${REWRITE:-}" = 1 ]; then
     cat "$made" >"$page"

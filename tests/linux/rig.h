@@ -3,7 +3,7 @@
 #ifndef TESTS_LINUX_RIG_H
 #define TESTS_LINUX_RIG_H
 
-#include "sim/linux/linux.h"
+#include "sim/servers/linux/linux.h"
 
 #define RIG_MS UINT64_C(1000000)
 #define RIG_SECOND (1000 * RIG_MS)

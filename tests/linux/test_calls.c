@@ -105,7 +105,7 @@ static const char *unseen[] = {
 #define LINUX_CALL(name, subject) #name,
 #define LINUX_LIKE(name, subject, handler) #name,
 #define LINUX_FIXED(name, subject, result)
-#include "sim/linux/calls.def"
+#include "sim/servers/linux/calls.def"
 };
 
 static bool tick_off(struct rig_machine *machine, const struct linux_call *call)

@@ -1,6 +1,6 @@
 /* The stub's predictions change no result, whatever happens in the middle of a burst. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/linux/control.h"
+#include "sim/servers/linux/control.h"
 #include "tests/harness/law_seed.h"
 #include "tests/linux/support.h"
 

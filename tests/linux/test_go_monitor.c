@@ -1,4 +1,4 @@
-/* The sleeps of Go's monitor thread end late, unless it has work to do (sim/linux/process/go_monitor.c). */
+/* The sleeps of Go's monitor thread end late, unless it has work to do (sim/servers/linux/process/go_monitor.c). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/linux/support.h"
 

@@ -2,7 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/linux/support.h"
 
-#include "sim/linux/process/layout.h"
+#include "sim/servers/linux/process/layout.h"
 
 #include <asm/prctl.h>
 #include <seccomp.h>

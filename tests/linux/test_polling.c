@@ -1,4 +1,4 @@
-/* A thread that polls without blocking sleeps between its polls (sim/linux/process/polling.c). */
+/* A thread that polls without blocking sleeps between its polls (sim/servers/linux/process/polling.c). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/linux/support.h"
 

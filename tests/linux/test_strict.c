@@ -2,8 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/linux/support.h"
 
-#include "sim/disk/posix.h"
-#include "sim/disk/strict.h"
+#include "sim/world/disk/posix.h"
+#include "sim/world/disk/strict.h"
 
 #include <sys/stat.h>
 

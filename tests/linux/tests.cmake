@@ -13,7 +13,7 @@ target_compile_options(linux_guest PRIVATE -Wall -Wextra -U_FORTIFY_SOURCE)
 target_link_libraries(linux_guest PRIVATE m)
 add_executable(linux_guest_random_device linux/guest/random_device.cpp)
 
-faultline_test(linux . SECONDS 120 SOURCES rig.c support.c test_calls.c test_fast_path.c test_go_monitor.c test_journal.c test_polling.c test_preemption.c test_host.c test_storage.c test_strict.c test_supervisor.c test_tcp.c
+faultline_test(linux . SECONDS 120 NEEDS faultline_linux SOURCES rig.c support.c test_calls.c test_fast_path.c test_go_monitor.c test_journal.c test_polling.c test_preemption.c test_host.c test_storage.c test_strict.c test_supervisor.c test_tcp.c
     NEEDS PkgConfig::FAULTLINE_SECCOMP)
 target_compile_definitions(test_linux PRIVATE _GNU_SOURCE GUEST="$<TARGET_FILE:linux_guest>")
 add_dependencies(test_linux linux_guest linux_guest_random_device)

@@ -13,10 +13,10 @@ AREAS = {
                  "sim/campaign/verdicts/reasons.c", "sim/campaign/verdicts/scenario_reasons.c",
                  "sim/campaign/statistics/expect.c", "sim/check/verdict.c", "sim/world/ending"],
     "checkers": ["sim/check/client", "sim/check/liveness", "sim/check/models", "sim/check/raft", "sim/check/service"],
-    "faults": ["sim/disk", "sim/script/faults", "sim/world/faults", "sim/world/network"],
+    "faults": ["sim/world/disk", "sim/script/faults", "sim/world/faults", "sim/world/network"],
     "audit": ["sim/script/audit"],
     "locks": ["sim/script/lock_check/*.lua"],
-    "templates": ["sim/drivers/repl*.lua", "sim/drivers/shapes.lua", "sim/drivers/template*.lua"],
+    "templates": ["sim/servers/drivers/repl*.lua", "sim/servers/drivers/shapes.lua", "sim/servers/drivers/template*.lua"],
     "reports": ["reports", "sim/campaign/brief.c", "sim/campaign/print.c", "sim/campaign/short_layout.c"],
 }
 

@@ -1,9 +1,9 @@
-/* Writes a message like AppendEntries in each format and framing that sim/server/peers decodes. */
+/* Writes a message like AppendEntries in each format and framing that sim/servers/server/peers decodes. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef TESTS_RAFT_RULES_ENCODERS_H
 #define TESTS_RAFT_RULES_ENCODERS_H
 
-#include "sim/server/protocols/buffer.h"
+#include "sim/servers/server/protocols/buffer.h"
 
 enum encoding {
     JSON_LINES,

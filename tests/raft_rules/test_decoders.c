@@ -1,8 +1,8 @@
 /* The decoders of messages between members, on generated messages, on damaged ones, and at their limits. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/drivers/raft/learn.h"
-#include "sim/server/peers/formats.h"
+#include "sim/servers/drivers/raft/learn.h"
+#include "sim/servers/server/peers/formats.h"
 #include "tests/harness/law_seed.h"
 #include "tests/raft_rules/encoders.h"
 

@@ -3,7 +3,7 @@
 #ifndef TESTS_REPORTS_PAGE_READ_H
 #define TESTS_REPORTS_PAGE_READ_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 #include <jansson.h>
 

@@ -5,7 +5,7 @@
 #include "reports/html/page.h"
 #include "reports/export/perfetto.h"
 #include "sim/campaign/memory.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "tests/reports/page_read.h"
 
 #include <jansson.h>

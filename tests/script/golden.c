@@ -3,7 +3,7 @@
 #include "tests/script/golden.h"
 
 #include "sim/script/script.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #include "sim/base/random.h"
 #include "sim/script/diagnostics/warnings.h"
 #include "sim/script/script.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/script/catalogue/slicing/dependencies.h"
 #include "sim/script/state.h"
 

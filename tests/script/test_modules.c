@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/modules.h"
 #include "sim/script/script.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <criterion/criterion.h>
 #include <lauxlib.h>

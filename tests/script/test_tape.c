@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/tape/tape.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

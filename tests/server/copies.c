@@ -4,10 +4,10 @@
 #define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/campaign/campaign.h"
 #include "sim/check/signature.h"
-#include "sim/drivers/drivers.h"
-#include "sim/server/server.h"
-#include "sim/shrink/shrink.h"
-#include "sim/target/target.h"
+#include "sim/servers/drivers/drivers.h"
+#include "sim/servers/server/server.h"
+#include "sim/explain/shrink/shrink.h"
+#include "sim/world/target/target.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -55,9 +55,9 @@ on_etcd 0 'injection point "apply Put"' list case.lua
 write_case 'sleep(10) c[1]:stall(1)'
 on_etcd 0 'applies, unless a later step' list case.lua
 
-# Faultline must link on other architectures too. A header of sim/linux is public if another folder includes it.
-cat "$root/sim/linux/other_architecture.c" "$root/sim/linux/inspect/other_architecture.c" >stand-ins.c
-grep -rhoE --include='*.[ch]' --exclude-dir=linux 'sim/linux/[a-z_/]+\.h' "$root/sim" | sort -u | while read -r header; do
+# Faultline must link on other architectures too. A header of sim/servers/linux is public if another folder includes it.
+cat "$root/sim/servers/linux/other_architecture.c" "$root/sim/servers/linux/inspect/other_architecture.c" >stand-ins.c
+grep -rhoE --include='*.[ch]' --exclude-dir=linux 'sim/servers/linux/[a-z_/]+\.h' "$root/sim" | sort -u | while read -r header; do
     grep -o 'linux_[a-z_]*(' "$root/$header"
 done >public-functions
 has 'linux_lock_site_hold(' public-functions

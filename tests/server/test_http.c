@@ -1,9 +1,9 @@
 /* The parser of HTTP/1.1. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/server/protocols/http_parser.h"
+#include "sim/servers/server/protocols/http_parser.h"
 
 #include "sim/base/random.h"
-#include "sim/server/protocols/buffer.h"
+#include "sim/servers/server/protocols/buffer.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /* The passive decrypter, on a real handshake between two OpenSSL ends and on seeded damage to it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/server/protocols/buffer.h"
-#include "sim/server/tls/tap.h"
+#include "sim/servers/server/protocols/buffer.h"
+#include "sim/servers/server/tls/tap.h"
 
 #include <criterion/criterion.h>
 #include <openssl/rand.h>

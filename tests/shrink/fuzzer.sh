@@ -6,7 +6,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 mkdir faultline
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 cp "$root/scenarios/cores/tutorial/persistence.c" fixed.c
 sed 's/ && up_to_date;/;/' fixed.c >buggy.c
 for core in fixed buggy; do "$2" -fPIC -shared -I. -o $core.so $core.c; done

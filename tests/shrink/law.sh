@@ -64,7 +64,7 @@ if [ -z "$chosen" ]; then
     obeys_law --seeds 10
 
     test_case "an edit that breaks a plan is an internal error"
-    printf '%s\n' 'id: edit' 'source: none' 'file: sim/shrink/simplifications.lua' 'breaks: a plan' 'finds: nothing' \
+    printf '%s\n' 'id: edit' 'source: none' 'file: sim/explain/shrink/simplifications.lua' 'breaks: a plan' 'finds: nothing' \
         '--- find' '  change_delays(function() return 0 end)' '--- replace' '  change_delays(function() return -1 end)' '--- end' >edit.mutant
     sh "$root/tests/mutants/build.sh" "$build" edit.mutant mutant
     gives 3 'internal error, a bug in Faultline' shrink tests/campaign/lies.lua --scenario 'three disks lie' --seed 1 \

@@ -18,7 +18,7 @@ build_core() {
     "$compiler" -O1 -fPIC -shared -I. -o "$1" core.c
 }
 mkdir faultline
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 build_core core.so ''
 build_core later.so 's/snap.index < every/snap.index <= every/'
 build_core doubled.so 's/snap.index < every/snap.index < 2 * every/'

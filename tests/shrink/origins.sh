@@ -87,7 +87,7 @@ runs 1 '^history: ' 'local old, reached = c:await_leader(), {}
 gives 1 '^The script already is the regression test' shrink last --jobs 1 --time 10min
 
 test_case "each edit must leave a consistent plan"
-sed 's/__mode = "k"//' "$here/../../sim/shrink/plan.lua" >plan.lua # Scenarios have no weak tables.
+sed 's/__mode = "k"//' "$here/../../sim/explain/shrink/plan.lua" >plan.lua # Scenarios have no weak tables.
 runs 0 '1 held' 'local plans = require "plan"
     local step = { id = 1, delay = 0, args = {} }
     local plan = { steps = { step }, tail = 0, members = 1 }

@@ -3,7 +3,7 @@
 #ifndef TESTS_SIM_DISK_RIG_H
 #define TESTS_SIM_DISK_RIG_H
 
-#include "sim/disk/disk.h"
+#include "sim/world/disk/disk.h"
 
 enum { RIG_NOTES_MAX = 4096 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/disk/state.h"
+#include "sim/world/disk/state.h"
 #include "tests/sim/disk_rig.h"
 
 #include <criterion/criterion.h>

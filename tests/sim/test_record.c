@@ -2,8 +2,8 @@
 #include "core/base/status.h"
 #include "core/raft/types.h"
 #include "core/wire/wire.h"
-#include "sim/trace/event_text.h"
-#include "sim/trace/record.h"
+#include "sim/world/trace/event_text.h"
+#include "sim/world/trace/record.h"
 
 #include <criterion/criterion.h>
 

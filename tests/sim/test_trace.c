@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/trace/trace.h"
+#include "sim/world/trace/trace.h"
 
 #include <criterion/criterion.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/environment.h"
 #include "sim/base/random.h"
-#include "sim/server/trail/label.h"
-#include "sim/server/trail/pattern.h"
+#include "sim/servers/server/trail/label.h"
+#include "sim/servers/server/trail/pattern.h"
 #include "tests/harness/law_seed.h"
 
 #include <criterion/criterion.h>

@@ -2,7 +2,7 @@
 # make -C scenarios/cores/libraft: libraft.so, Debian's libraft as a core for `faultline run --core`.
 # Needs libraft-dev. The library is linked statically, so that each member has its own static data.
 root := ../../..
-header := $(root)/sim/guest/core.h
+header := $(root)/sim/world/guest/core.h
 archive := $(shell gcc -print-file-name=libraft.a)
 CFLAGS := -std=gnu17 -O2 -g -Wall -Wextra -Wno-missing-field-initializers -fPIC -fvisibility=hidden
 

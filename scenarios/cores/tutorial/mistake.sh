@@ -17,7 +17,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 mkdir "$work/faultline"
-cp "$root/sim/guest/core.h" "$work/faultline/"
+cp "$root/sim/world/guest/core.h" "$work/faultline/"
 cp "$stage.c" "$work/"
 patch -s "$work/$stage.c" "$patch"
 "${CC:-cc}" -std=c17 -O2 -fPIC -shared -I"$work" -o "$work/$stage.so" "$work/$stage.c"

@@ -10,7 +10,7 @@
 #include "sim/check/signature.h"
 #include "sim/base/utf8.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>

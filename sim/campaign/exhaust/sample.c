@@ -10,8 +10,8 @@
 #include "sim/campaign/plan.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/campaign/turns.h"
-#include "sim/target/hooks.h"
-#include "sim/target/target.h"
+#include "sim/world/target/hooks.h"
+#include "sim/world/target/target.h"
 
 enum {
     SEEDS_MIN = CAMPAIGN_ADDING_SEEDS_MIN,

@@ -16,7 +16,7 @@
 #include "sim/campaign/verdicts/scenario_reasons.h"
 #include "sim/check/evidence.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/native.h"
 
 #include <assert.h>

@@ -8,7 +8,7 @@
 #include "sim/check/evidence.h"
 #include "sim/script/bounds.h"
 #include "sim/script/run/inputs.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -8,7 +8,7 @@
 #include "sim/campaign/timeline/moments.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>

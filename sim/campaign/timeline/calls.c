@@ -23,7 +23,7 @@ struct campaign_calls *campaign_calls_new(void)
     return sim_allocate(sizeof(struct campaign_calls));
 }
 
-/* sim/drivers/runtime.lua writes "driver: OPERATION on m1: REASON". */
+/* sim/servers/drivers/runtime.lua writes "driver: OPERATION on m1: REASON". */
 void campaign_calls_learn(struct campaign_calls *calls, const struct sim_event *log_line)
 {
     char line[2 * ERROR_BYTES];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/timeline.h"
 
-#include "sim/trace/trail.h"
+#include "sim/world/trace/trail.h"
 
 void campaign_mark_cited_restart(struct campaign_story *timeline)
 {

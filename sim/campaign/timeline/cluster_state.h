@@ -3,7 +3,7 @@
 #ifndef SIM_CAMPAIGN_TIMELINE_CLUSTER_STATE_H
 #define SIM_CAMPAIGN_TIMELINE_CLUSTER_STATE_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 #include "sim/world/options.h"
 
 enum { CAMPAIGN_CUTS_MAX = 256, CAMPAIGN_STANDING_TEXT = 320 };

@@ -3,7 +3,7 @@
 #ifndef SIM_CAMPAIGN_TIMELINE_FACT_TEXT_H
 #define SIM_CAMPAIGN_TIMELINE_FACT_TEXT_H
 
-#include "sim/trace/trail.h"
+#include "sim/world/trace/trail.h"
 
 enum { CAMPAIGN_FACT_BYTES = 640 };
 

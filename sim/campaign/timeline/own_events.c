@@ -5,7 +5,7 @@
 #include "core/wire/wire.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -27,7 +27,7 @@ static const uint16_t event_groups[SIM_EVENT_COUNT] = {
 #define EVENT4 EVENT0
 #define EVENT5 EVENT0
 #define GROUP(name) name,
-#include "sim/trace/events.def"
+#include "sim/world/trace/events.def"
 };
 
 static const uint16_t judge_groups[CHECK_COUNT] = {

@@ -5,7 +5,7 @@
 #define SIM_CAMPAIGN_TIMELINE_RELEVANT_H
 
 #include "sim/check/check.h"
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 /* Kinds of events that belong together; bits. */
 enum campaign_group {

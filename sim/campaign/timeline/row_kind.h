@@ -4,7 +4,7 @@
 #define SIM_CAMPAIGN_TIMELINE_ROW_KIND_H
 
 #include "sim/campaign/statistics/tally.h"
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 enum campaign_row_kind campaign_row_kind_of_event(const struct sim_event *event);
 /* Never CAMPAIGN_ROW_UNTYPED. A row from a results file has only its text, and this alone reads it. */

@@ -4,7 +4,7 @@
 #define SIM_CAMPAIGN_TIMELINE_SUBJECT_H
 
 #include "core/wire/wire.h"
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 enum { CAMPAIGN_SUBJECTS_MAX = 8, CAMPAIGN_SUBJECT_TEXT = 64 };
 

@@ -14,8 +14,8 @@
 #include "sim/campaign/timeline/script/items.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
-#include "sim/trace/call_text.h"
-#include "sim/trace/details.h"
+#include "sim/world/trace/call_text.h"
+#include "sim/world/trace/details.h"
 #include "sim/world/faults/text.h"
 #include "sim/world/faults/turns.h"
 

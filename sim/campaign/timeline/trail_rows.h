@@ -1,10 +1,10 @@
-/* The timeline rows of a trail: see sim/trace/trail.h. Each function accepts a NULL trail. */
+/* The timeline rows of a trail: see sim/world/trace/trail.h. Each function accepts a NULL trail. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TIMELINE_TRAIL_ROWS_H
 #define SIM_CAMPAIGN_TIMELINE_TRAIL_ROWS_H
 
 #include "sim/campaign/statistics/tally.h"
-#include "sim/trace/trail.h"
+#include "sim/world/trace/trail.h"
 
 enum {
     CAMPAIGN_WRITE_ROWS = 24,

@@ -12,7 +12,7 @@
 #include "sim/base/text.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/timeline/moments.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 
 #include "sim/base/child_wait.h"
 #include "sim/campaign/workers/watchdog.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <string.h>
 #include <sys/mman.h>

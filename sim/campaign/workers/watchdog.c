@@ -10,7 +10,7 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/script/text.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/world.h"
 
 #include <errno.h>

@@ -4,7 +4,7 @@
 #include "sim/script/arguments.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/faults/turns.h"
 #include "sim/world/native.h"
 

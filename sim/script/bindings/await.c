@@ -10,7 +10,7 @@
 #include "sim/script/run/tasks.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/text.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/client/load.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/ending/evidence/exits.h"

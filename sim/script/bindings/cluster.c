@@ -9,8 +9,8 @@
 #include "sim/script/object.h"
 #include "sim/script/strict/replies.h"
 #include "sim/script/text.h"
-#include "sim/target/hooks.h"
-#include "sim/target/target.h"
+#include "sim/world/target/hooks.h"
+#include "sim/world/target/target.h"
 #include "sim/world/member_options.h"
 #include "sim/world/quorums.h"
 

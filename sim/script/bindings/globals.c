@@ -26,7 +26,7 @@
 #include "sim/script/strict/conditions.h"
 #include "sim/script/text.h"
 #include "sim/script/value.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 
 #include <stdio.h>
 #include <stdlib.h>

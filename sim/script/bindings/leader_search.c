@@ -2,7 +2,7 @@
 #include "sim/script/bindings/leader_search.h"
 
 #include "sim/script/run/inputs.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 
 #include <string.h>
 

@@ -22,7 +22,7 @@
 #include "sim/script/run/inputs.h"
 #include "sim/script/strict/replies.h"
 #include "sim/script/text.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/deployment.h"
 #include "sim/world/faults/tear.h"

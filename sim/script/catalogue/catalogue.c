@@ -10,7 +10,7 @@
 #include "sim/script/catalogue/observations.h"
 #include "sim/script/modules.h"
 #include "sim/script/state.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/fields.h"
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 #include "sim/world/options.h"
 
 #include <inttypes.h>

@@ -8,7 +8,7 @@
 #include "sim/check/deferred.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/state.h"
-#include "sim/trace/facts.h"
+#include "sim/world/trace/facts.h"
 #include "sim/world/options.h"
 
 #include <assert.h>

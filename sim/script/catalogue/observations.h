@@ -3,7 +3,7 @@
 #ifndef SIM_SCRIPT_CATALOGUE_OBSERVATIONS_H
 #define SIM_SCRIPT_CATALOGUE_OBSERVATIONS_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 #include "sim/world/programs/log_fields.h"
 
 #include <lua.h>

@@ -4,7 +4,7 @@
 #include "sim/check/deferred.h"
 #include "sim/check/signature.h"
 #include "sim/script/catalogue/catalogue.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 void script_unmask(const struct script_run *run, const struct script_evidence *evidence,
                    struct script_outcome *outcome)

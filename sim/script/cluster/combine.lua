@@ -32,7 +32,7 @@
 ---@field line integer
 ---@field are_many boolean
 
----@class faultline.evidence what sim/cluster has found in configurations and logs
+---@class faultline.evidence what sim/servers/cluster has found in configurations and logs
 ---@field files? string[]
 ---@field facts? faultline.fact[]
 ---@field notes? string[]

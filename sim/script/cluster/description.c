@@ -5,7 +5,7 @@
 #include "sim/script/api.h"
 #include "sim/script/file.h"
 #include "sim/script/needs.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <stdio.h>
 #include <stdlib.h>

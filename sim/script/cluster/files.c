@@ -10,7 +10,7 @@
 #include "sim/script/params.h"
 #include "sim/script/scenario.h"
 #include "sim/script/state.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 
 #include "sim/check/quorums.h"
 #include "sim/script/file.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 /* Returns false, with the cause, if the declaration is invalid, or if the target is not NULL and cannot follow it. */
 bool script_quorums_accept(const char *declaration, const struct sim_target *target,

@@ -11,7 +11,7 @@
 #include "sim/script/run/interim.h"
 #include "sim/script/run/variation.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
 #include "sim/script/comparison/recording.h"
 #include "sim/script/comparison/shorten.h"
 #include "sim/script/run/outcome.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdarg.h>

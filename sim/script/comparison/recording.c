@@ -9,7 +9,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/params.h"
 #include "sim/script/value.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
  *
  *   services.lua             decides when a service starts, restarts, is healthy and has recovered
  *   this file                gives it the table `native`, and gives scenarios their methods
- *   struct sim_service_host  creates containers and runs commands; sim/server/containers implements it
+ *   struct sim_service_host  creates containers and runs commands; sim/servers/server/containers implements it
  *
  * The Compose file is read before the run, and arrives here as a JSON description. A call that takes simulated
  * time yields its coroutine, so it ends in a continuation: push_status, push_health or return_services. */

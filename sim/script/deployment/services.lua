@@ -2,7 +2,7 @@
 -- What Compose and Docker do for services: start them in order, check their health and restart them.
 --
 -- Supervision outlasts the scenario's run function until every service is in its final state: healthy by a check that
--- began afterwards, and no longer restarting. sim/server/exits/final.c decides whether one may stay down.
+-- began afterwards, and no longer restarting. sim/servers/server/exits/final.c decides whether one may stay down.
 local require = ...
 local native = require "native"
 local ipairs, now, sleep, spawn = ipairs, now, sleep, native.spawn
@@ -14,7 +14,7 @@ local FIRST_BACKOFF, LONGEST_BACKOFF, STABLE_UPTIME = 0.1, 60, 10
 local RECOVERY_LIMIT, LONGEST_PROBATION = 120, 60
 local SHORTEST_ROUND = 1
 
----The settings of sim/deployment/compose/compose.h, without mounts, and the state of one run.
+---The settings of sim/servers/deployment/compose/compose.h, without mounts, and the state of one run.
 ---@class faultline.compose_service
 ---@field name string
 ---@field line integer

@@ -8,7 +8,7 @@
 #include "sim/script/strict/calls.h"
 #include "sim/script/strict/lint.h"
 #include "sim/script/strict/mistakes.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <inttypes.h>
 

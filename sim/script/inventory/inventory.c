@@ -48,7 +48,7 @@ static const struct inventory_entry entries[] = {
 
 static const char *const capability_keys[] = {
 #define CAPABILITY(name, lua, text) #name,
-#include "sim/target/capabilities.def"
+#include "sim/world/target/capabilities.def"
 };
 /* clang-format on */
 

@@ -9,7 +9,7 @@
 #ifndef SIM_SCRIPT_INVENTORY_INVENTORY_H
 #define SIM_SCRIPT_INVENTORY_INVENTORY_H
 
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/faults/table.h"
 
 #define INVENTORY_NATIVE "native" /* A further subject of the evidence INVENTORY. */

@@ -6,7 +6,7 @@ local controller = {}
 
 ---One ordinal of a StatefulSet, and the pod that has it now.
 ---@class faultline.ordinal
----@field pod table POD of sim/deployment/kubernetes/kubernetes.h
+---@field pod table POD of sim/servers/deployment/kubernetes/kubernetes.h
 ---@field exists? boolean
 ---@field revision? integer Of the template from which it was made.
 ---@field has_address? boolean

@@ -5,7 +5,7 @@
 #include "sim/script/lines/state.h"
 #include "sim/script/object.h"
 #include "sim/script/run/account.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -7,7 +7,7 @@
 #include "sim/script/lines/log.h"
 #include "sim/script/lines/observations.h"
 #include "sim/script/lines/stack.h"
-#include "sim/trace/listener.h"
+#include "sim/world/trace/listener.h"
 
 enum { SCRIPT_FAILED_LINES_MAX = 8 };
 

@@ -6,7 +6,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/snapshots.h"
 
 #include <string.h>

@@ -6,7 +6,7 @@
 #include "sim/check/signature.h"
 #include "sim/script/file.h"
 #include "sim/script/run/trial_wipe.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdlib.h>

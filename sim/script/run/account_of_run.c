@@ -5,7 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
 #include "sim/script/lines/log.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/programs/application.h"
 
 #include <assert.h>

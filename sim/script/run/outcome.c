@@ -19,7 +19,7 @@
 #include "sim/script/run/waiting.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/unconfirmed.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 #include "sim/world/activity/activity.h"
 
 #include <assert.h>

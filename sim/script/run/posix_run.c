@@ -7,7 +7,7 @@
 #include "sim/check/signature.h"
 #include "sim/script/run/interim.h"
 #include "sim/script/state.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <stdio.h>
 #include <stdlib.h>

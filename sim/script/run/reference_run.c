@@ -6,7 +6,7 @@
 #include "sim/script/run/relay.h"
 #include "sim/script/run/run.h"
 #include "sim/script/tape/tape.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 

@@ -3,8 +3,8 @@
 #ifndef SIM_SCRIPT_RUN_RELAY_H
 #define SIM_SCRIPT_RUN_RELAY_H
 
-#include "sim/trace/details.h"
-#include "sim/trace/record.h"
+#include "sim/world/trace/details.h"
+#include "sim/world/trace/record.h"
 
 struct script_relay {
     struct sim_sink sink; /* To add to the recorder. */

@@ -7,7 +7,7 @@
 #include "core/base/arena.h"
 #include "sim/script/run/planted_run.h"
 #include "sim/script/state.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/point.h"
 
 struct script_task;

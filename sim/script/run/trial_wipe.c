@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/trial_wipe.h"
 
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 /* A wipe is the remedy for members that do not come up. It excuses no wrong answer. */
 bool script_trial_may_wipe(const struct script_file *file, const struct sim_step_log *log,

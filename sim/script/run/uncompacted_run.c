@@ -7,7 +7,7 @@
 #include "sim/script/lock_check/lock_check.h"
 #include "sim/script/run/interim.h"
 #include "sim/script/state.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 static bool wants_note(const struct script_file *file, uint32_t number,
                        const struct script_run_options *options, const struct script_outcome *out)

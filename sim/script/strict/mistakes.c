@@ -5,7 +5,7 @@
 #include "sim/script/file.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/run.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <stdarg.h>
 #include <stdio.h>

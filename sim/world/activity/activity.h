@@ -6,7 +6,7 @@
 #ifndef SIM_WORLD_ACTIVITY_ACTIVITY_H
 #define SIM_WORLD_ACTIVITY_ACTIVITY_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 
 struct sim_world;
 

@@ -4,8 +4,8 @@
  *   call ──▶ INVOKE ──▶ client ──▶ … ──▶ done ──(step over)──▶ RETURN ──▶ caller
  */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/trace/details.h"
-#include "sim/trace/listener.h"
+#include "sim/world/trace/details.h"
+#include "sim/world/trace/listener.h"
 #include "sim/world/inside.h"
 
 #include "core/client/modes.h"

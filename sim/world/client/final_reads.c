@@ -4,7 +4,7 @@
 #include "core/client/modes.h"
 #include "sim/check/client/final_reads.h"
 #include "sim/check/workloads/operations.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/faults/hindrance.h"
 #include "sim/world/inside.h"

@@ -3,7 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/quorums.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/client/capacity.h"
 #include "sim/world/faults/disturbance.h"
 #include "sim/world/inside.h"

@@ -2,7 +2,7 @@
 #include "sim/world/data/durations.h"
 
 #include "core/member/database.h"
-#include "sim/disk/bandwidth.h"
+#include "sim/world/disk/bandwidth.h"
 
 #include <assert.h>
 

@@ -4,7 +4,7 @@
 #include "core/client/waits.h"
 #include "sim/base/bulk_hash.h"
 #include "sim/base/memory.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
 #include "sim/world/inside.h"
 

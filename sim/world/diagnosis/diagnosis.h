@@ -7,7 +7,7 @@
 #define SIM_WORLD_DIAGNOSIS_DIAGNOSIS_H
 
 #include "core/wire/wire.h"
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 #include "sim/world/diagnosis/reason.h"
 
 struct check_finding;
@@ -51,7 +51,7 @@ void diagnosis_free(struct diagnosis *diagnosis);
 
 /* Takes every event, with what in the script has caused it. */
 void diagnosis_take_event(struct diagnosis *diagnosis, const struct sim_event *event, struct sim_cause cause);
-/* These three take what sim/trace/listener.h hears. */
+/* These three take what sim/world/trace/listener.h hears. */
 void diagnosis_take_detail(struct diagnosis *diagnosis, const struct sim_event *event);
 void diagnosis_take_attempt(struct diagnosis *diagnosis, const struct sim_attempt *attempt, uint32_t member);
 void diagnosis_take_observed(struct diagnosis *diagnosis, const struct wire_request *request);

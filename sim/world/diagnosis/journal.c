@@ -3,7 +3,7 @@
 #include "sim/world/diagnosis/journal.h"
 
 #include "sim/base/memory.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
  * write that was acknowledged before the read was sent. Only the writes that the journal has are known, so a value is
  * attributed to a write only if its revision or its bytes match. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
 
 enum { RANGE_KEYS_MAX = 2 };

@@ -2,7 +2,7 @@
  * A client's key stands from its request until it is deleted or its lease ends. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
 
 #include <assert.h>

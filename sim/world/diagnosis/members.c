@@ -2,7 +2,7 @@
  * is cut off, or belongs to another cluster. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
 #include "sim/world/inside.h"
 

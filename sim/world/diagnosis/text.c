@@ -11,7 +11,7 @@
 
 #include "sim/base/text.h"
 #include "sim/check/quorums.h"
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 
 #include <assert.h>
 #include <inttypes.h>

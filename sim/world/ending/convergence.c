@@ -4,7 +4,7 @@
 #include "core/raft/id_set.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/check/liveness/electability.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/client/values.h"
 #include "sim/world/ending/each_member.h"

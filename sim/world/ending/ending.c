@@ -29,7 +29,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/client/lease_host.h"
-#include "sim/disk/bandwidth.h"
+#include "sim/world/disk/bandwidth.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/lease_reader.h"
 #include "sim/world/data/durations.h"

@@ -3,7 +3,7 @@
 
 #include "sim/base/text.h"
 #include "sim/check/finding/finding.h"
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/ending/each_member.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/served.h"

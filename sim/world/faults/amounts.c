@@ -6,9 +6,9 @@
 #include "sim/world/faults/amounts.h"
 
 #include "sim/base/memory.h"
-#include "sim/disk/bandwidth.h"
-#include "sim/trace/call_text.h"
-#include "sim/trace/listener.h"
+#include "sim/world/disk/bandwidth.h"
+#include "sim/world/trace/call_text.h"
+#include "sim/world/trace/listener.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 #include "sim/world/network/retransmission.h"

@@ -2,7 +2,7 @@
 #include "sim/world/faults/counts.h"
 
 #include "sim/check/evidence.h"
-#include "sim/disk/disk.h"
+#include "sim/world/disk/disk.h"
 #include "sim/world/ending/evidence/intent.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"

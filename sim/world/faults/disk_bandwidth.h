@@ -1,4 +1,4 @@
-/* The fault of a disk that transfers fewer bytes a second than usual. sim/disk/bandwidth.h has the model.
+/* The fault of a disk that transfers fewer bytes a second than usual. sim/world/disk/bandwidth.h has the model.
  *
  * Every operation still succeeds, and nothing is lost. A lower rate applies to later transfers, and a higher one also to
  * those that wait. */

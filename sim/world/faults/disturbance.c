@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/disturbance.h"
 
-#include "sim/target/hooks.h"
+#include "sim/world/target/hooks.h"
 #include "sim/world/faults/hindrance.h"
 #include "sim/world/inside.h"
 #include "sim/world/quorums.h"

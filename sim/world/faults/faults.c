@@ -4,7 +4,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/base/memory.h"
-#include "sim/disk/chosen_files.h"
+#include "sim/world/disk/chosen_files.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/faults/tear.h"

@@ -2,7 +2,7 @@
 #include "sim/world/faults/record.h"
 
 #include "sim/base/memory.h"
-#include "sim/trace/listener.h"
+#include "sim/world/trace/listener.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/degrees.h"
 #include "sim/world/faults/patterns.h"

@@ -4,7 +4,7 @@
 #ifndef SIM_WORLD_FAULTS_RECORD_H
 #define SIM_WORLD_FAULTS_RECORD_H
 
-#include "sim/trace/record.h"
+#include "sim/world/trace/record.h"
 #include "sim/world/faults/amounts.h"
 #include "sim/world/faults/hindrance_list.h"
 #include "sim/world/faults/link_owners.h"

@@ -3,7 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/record.h"
 
-#include "sim/disk/bandwidth.h"
+#include "sim/world/disk/bandwidth.h"
 #include "sim/world/faults/degrees.h"
 #include "sim/world/inside.h"
 #include "sim/world/network/retransmission.h"

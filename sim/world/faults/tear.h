@@ -3,7 +3,7 @@
 #ifndef SIM_WORLD_FAULTS_TEAR_H
 #define SIM_WORLD_FAULTS_TEAR_H
 
-#include "sim/disk/watcher.h"
+#include "sim/world/disk/watcher.h"
 #include "sim/world/world.h"
 
 /* Applies to the member's next power loss. Does nothing if it has no power. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/text.h"
 
-#include "sim/trace/call_text.h"
+#include "sim/world/trace/call_text.h"
 #include "sim/world/network/retransmission.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #ifndef SIM_WORLD_FAULTS_TEXT_H
 #define SIM_WORLD_FAULTS_TEXT_H
 
-#include "sim/disk/disk.h"
+#include "sim/world/disk/disk.h"
 #include "sim/world/options.h"
 
 enum { SIM_FAULT_WORDS = 240 };

@@ -3,8 +3,8 @@
 #ifndef SIM_WORLD_NETWORK_MESSAGE_TYPE_H
 #define SIM_WORLD_NETWORK_MESSAGE_TYPE_H
 
-#include "sim/guest/label.h"
-#include "sim/trace/event_text.h"
+#include "sim/world/guest/label.h"
+#include "sim/world/trace/event_text.h"
 
 static inline uint64_t sim_event_message_type(const struct raft_message *message)
 {

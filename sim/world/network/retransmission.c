@@ -325,7 +325,7 @@ static void on_timeout(void *context);
 static void on_acknowledgement(void *context);
 
 /* With keepalive, gRPC sets TCP_USER_TIMEOUT to the timeout of a ping, so a client waits only that long for the
- * acknowledgement of any data. Linux counts from the first timeout (retrans_stamp). A client of a real server sets the same option in sim/etcd/session.c. */
+ * acknowledgement of any data. Linux counts from the first timeout (retrans_stamp). A client of a real server sets the same option in sim/servers/etcd/session.c. */
 static uint64_t user_deadline_ns(const struct sim_stall *stall)
 {
     bool has_keepalive =

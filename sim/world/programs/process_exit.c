@@ -3,7 +3,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/check/client/other_clients.h"
-#include "sim/disk/strict.h"
+#include "sim/world/disk/strict.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/exits.h"
 #include "sim/world/faults/record.h"

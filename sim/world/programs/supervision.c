@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/programs/supervision.h"
 
-#include "sim/disk/posix.h"
-#include "sim/target/target.h"
+#include "sim/world/disk/posix.h"
+#include "sim/world/target/target.h"
 #include "sim/world/inside.h"
 #include "sim/world/programs/application.h"
 

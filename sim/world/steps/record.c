@@ -8,8 +8,8 @@
 #include "core/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/disk/chosen_files.h"
-#include "sim/disk/strict.h"
+#include "sim/world/disk/chosen_files.h"
+#include "sim/world/disk/strict.h"
 
 #include <assert.h>
 #include <stdio.h>

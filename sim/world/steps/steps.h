@@ -3,7 +3,7 @@
 #ifndef SIM_WORLD_STEPS_STEPS_H
 #define SIM_WORLD_STEPS_STEPS_H
 
-#include "sim/disk/watcher.h"
+#include "sim/world/disk/watcher.h"
 #include "sim/world/steps/trial.h"
 #include "sim/world/world.h"
 

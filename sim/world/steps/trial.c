@@ -2,7 +2,7 @@
 #include "sim/world/steps/trial.h"
 
 #include "sim/base/text.h"
-#include "sim/disk/watcher.h"
+#include "sim/world/disk/watcher.h"
 #include "sim/world/faults/table.h"
 #include "sim/world/options.h"
 

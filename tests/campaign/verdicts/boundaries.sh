@@ -57,7 +57,7 @@ gives 1 '^\*\*expect\*\*: ' replay case.lua --seed 1 --md
 
 test_case "a core that names no leader is audited"
 mkdir faultline
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 sed 's/\.state = [a-z_]*,/.state = NULL,/' "$root/scenarios/cores/paxos/paxos.c" >paxos.c
 "$compiler" -shared -fPIC -I. -o paxos.so paxos.c
 write_case 'expect(c:audit { steps = { "serve" } })'

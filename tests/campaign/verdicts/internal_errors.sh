@@ -8,7 +8,7 @@ set -eu
 internal='internal error, a bug in Faultline: expected that'
 
 test_case "no built-in module uses the assert of scenarios or drivers"
-# shrink has a Lua state of its own, in which every error is internal. sim/bench has ordinary scenarios.
+# shrink has a Lua state of its own, in which every error is internal. sim/cmd/bench has ordinary scenarios.
 grep -rlE '(^|[^._a-z])assert[(]' --include='*.lua' --exclude-dir=shrink --exclude-dir=cmd --exclude-dir=bench "$root/sim" >modules
 while read -r module; do
     has '^local assert = native.assert$' "$module"

@@ -10,7 +10,7 @@ build_kv new 's/%79s %79s"/%79s %2s"/'
 cp base/kv .
 echo 'local d = require "kv_driver"; d.guarantees = { "progress" }; return d' >unchecked.lua
 mkdir faultline
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 "$compiler" -fPIC -shared -DREPORTED -I. -o core.so "$root/tests/cores/thesis_raft.c"
 printf '%s\n' 'expect: the builds differ: other: *' 'durability: *' >unrelated.txt
 

@@ -15,7 +15,7 @@ build_kv broken 's/%79s %79s"/%79s %2s"/;'"$whole"
 cp sound/kv .
 echo 'local d = require "kv_driver"; d.guarantees = { "progress" }; return d' >unchecked.lua
 mkdir -p faultline image/data image/tmp folder
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 "$compiler" -fPIC -shared -DREPORTED -I. -o core.so "$root/tests/cores/thesis_raft.c"
 "$compiler" -static -o ticket "$here/ticket.c"
 cp ticket image

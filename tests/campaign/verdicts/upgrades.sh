@@ -21,7 +21,7 @@ gives 3 'needs server processes' replay "$root/scenarios/research/slowfaults.lua
 
 test_case "a sole voter that leads in term 0 serves leases, and lets them expire"
 mkdir faultline
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 "$compiler" -fPIC -shared -I. -DTERM=0 -o core.so "$root/tests/cores/fixed_leader.c"
 write_case 'expect(c:await_leader().term == 0)
 expect(c:audit { steps = { "serve" } })

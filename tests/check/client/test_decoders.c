@@ -3,10 +3,10 @@
 #include "core/base/hash.h"
 #include "core/wire/auth.h"
 #include "sim/base/random.h"
-#include "sim/etcd/codec.h"
-#include "sim/etcd/request_decoder.h"
-#include "sim/server/protocols/buffer.h"
-#include "sim/server/protocols/grpc_tap.h"
+#include "sim/servers/etcd/codec.h"
+#include "sim/servers/etcd/request_decoder.h"
+#include "sim/servers/server/protocols/buffer.h"
+#include "sim/servers/server/protocols/grpc_tap.h"
 
 #include <criterion/criterion.h>
 #include <nghttp2/nghttp2.h>

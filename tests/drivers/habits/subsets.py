@@ -56,7 +56,7 @@ SCENARIO = """scenario "all that it offers" { seeds = 1, run = function(c)
   leader:restart()
 end }
 """
-OWN_ERROR = re.compile(r"attempt to |sim/(drivers|script)/|internal error|bad argument")
+OWN_ERROR = re.compile(r"attempt to |sim/(servers/drivers|script)/|internal error|bad argument")
 
 
 def is_right(names: list[str], statuses: list[int]) -> bool:

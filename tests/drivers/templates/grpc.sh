@@ -79,7 +79,7 @@ plays 0 '1 held' 'expect(cli:get("k") == nil); expect(cli:put("k", "v")); expect
 
 test_case "random messages and bytes"
 for name in check protobuf; do
-    { echo 'return function(...)' && cat "$root/sim/drivers/$name.lua" && echo end; } >$name.lua
+    { echo 'return function(...)' && cat "$root/sim/servers/drivers/$name.lua" && echo end; } >$name.lua
 done
 first=${FAULTLINE_LAW_SEED:-1} seeds=4
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=400

@@ -1,4 +1,4 @@
--- Properties of sim/drivers/protobuf.lua, which grpc.sh wraps as a module.
+-- Properties of sim/servers/drivers/protobuf.lua, which grpc.sh wraps as a module.
 local native = { json_encode = json.encode, json_decode = json.decode, describe = tostring, shared = {} }
 function native.assert(holds, invariant) expect(not not holds, invariant) end
 

@@ -33,7 +33,7 @@ refuses '5: tolerates: .*only with crash' ./kv.py "$put" "$get" 'tolerates = { c
 
 test_case "random templates"
 for name in check template; do
-    { echo 'return function(...)' && cat "$root/sim/drivers/$name.lua" && echo end; } >$name.lua
+    { echo 'return function(...)' && cat "$root/sim/servers/drivers/$name.lua" && echo end; } >$name.lua
 done
 first=${FAULTLINE_LAW_SEED:-1} seeds=4
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=400

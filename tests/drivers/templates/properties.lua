@@ -1,4 +1,4 @@
--- Properties of sim/drivers/template.lua, which parser.sh wraps as a module.
+-- Properties of sim/servers/drivers/template.lua, which parser.sh wraps as a module.
 local native = { json_encode = json.encode, json_decode = json.decode, describe = tostring, nearest = function() end,
   hide = tostring, shared = {} }
 function native.assert(holds, invariant) expect(not not holds, invariant) end

@@ -2,7 +2,7 @@
  * No error quotes the word SECRET, which stands for the tokens and keys in the files of distributions. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/etcd/config/file.h"
+#include "sim/servers/etcd/config/file.h"
 #include "tests/harness/law_seed.h"
 
 #include <stdio.h>

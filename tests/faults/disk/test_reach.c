@@ -1,8 +1,8 @@
-/* Which files a wipe, a boot, bit rot, write-back and an export reach, as the headers of sim/disk state it. */
+/* Which files a wipe, a boot, bit rot, write-back and an export reach, as the headers of sim/world/disk state it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
-#include "sim/disk/posix.h"
-#include "sim/disk/volumes.h"
+#include "sim/world/disk/posix.h"
+#include "sim/world/disk/volumes.h"
 #include "tests/sim/disk_rig.h"
 #include "tests/sim/host_files.h"
 

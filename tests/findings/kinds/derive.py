@@ -18,7 +18,7 @@ RELAYS = {"check_finding_copy", "check_finding_next_other", "report_prose", "fin
 TABLES = {
     "sim/check/workloads/": (r"sim/check/models/anomalies\.def", {r"^X\(": 1}),
     "sim/check/raft/observed/shown/": (r"sim/check/raft/observed/shown/rules\.def", {r"^SAFETY\(": 1}),
-    "sim/drivers/": (r"sim/drivers/.*\.lua", {r"(native\.violate|  report_flaw)\(": 0}),
+    "sim/servers/drivers/": (r"sim/servers/drivers/.*\.lua", {r"(native\.violate|  report_flaw)\(": 0}),
     "sim/script/audit/": (r"sim/script/audit/.*\.lua", {r":fail\(": 1, r" fail\(": 0, r"\brule = ": 0}),
     "sim/script/kubernetes/": (r"sim/script/kubernetes/.*\.lua", {r"native\.report\(": 1}),
     "sim/script/lock_check/": (r"sim/script/lock_check/.*\.lua", {r"\b(report|require_health|new_finding)\(": 1, r"\b(partial_)?rule = ": 0}),

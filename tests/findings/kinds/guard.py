@@ -13,9 +13,9 @@ from derive import ANY, derive, fits, read_product
 # The first pattern that matches "FILE: KIND" gives a kind its group.
 GROUPS = {
     "pairs": r"sim/check/",
-    "deployments": r"sim/(etcd|script/kubernetes|server/members|server/containers)/"
+    "deployments": r"sim/(script/kubernetes|servers/(etcd|server/members|server/containers))/"
                    r"|.*(exited for good|finished its start|partial (failover|recovery)|stale value|missed change)",
-    "cores": r"sim/(target|script/(bindings|run))/|sim/world/(client/|health/|programs/|machine\.c)|.*split brain",
+    "cores": r"sim/(world/target|script/(bindings|run))/|sim/world/(client/|health/|programs/|machine\.c)|.*split brain",
     "servers": r"",
 }
 

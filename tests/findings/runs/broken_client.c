@@ -6,7 +6,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/client/state.h"
 #include "sim/script/script.h"
-#include "sim/target/target.h"
+#include "sim/world/target/target.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -24,7 +24,7 @@ bootstraps() {
 pair 'split brain' bootstraps '{ peers = { 1 } }, { peers = { 2 } }' '{ peers = { 1, 2 } }, { peers = { 1, 2 } }'
 
 mkdir faultline
-cp "$root/sim/guest/core.h" faultline
+cp "$root/sim/world/guest/core.h" faultline
 "$2" -I. -fPIC -shared -o core.so "$here/failing_core.c"
 on_core() { "$faultline" replay "$root/tests/cores/one.lua" --seed 1 --core ./core.so --core-options "$1"; }
 pair 'the adapter breaks the contract' on_core 'answered twice' ''

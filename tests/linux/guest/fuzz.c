@@ -13,7 +13,7 @@ static const struct {
 #define LINUX_CALL(name, subject) {#subject, SYS_##name},
 #define LINUX_LIKE(name, subject, handler) {#subject, SYS_##name},
 #define LINUX_FIXED(name, subject, result)
-#include "sim/linux/calls.def"
+#include "sim/servers/linux/calls.def"
 };
 
 /* These would end the program, damage its memory, or stop the timer that interrupts its waits. */

@@ -26,7 +26,7 @@ static const struct entry integers[] = {
 #define LINUX_CUSTOM(...)
 #define LINUX_REFUSED(...)
 #define LINUX_MISSING(...)
-#include "sim/linux/net/options.def"
+#include "sim/servers/linux/net/options.def"
 };
 
 /* What the host answers for these depends on its privileges, settings or version, or is rounded. */

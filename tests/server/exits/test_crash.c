@@ -2,8 +2,8 @@
 #include "sim/base/random.h"
 #include "sim/check/finding/prose.h"
 #include "sim/base/utf8.h"
-#include "sim/server/exits/crash.h"
-#include "sim/server/protocols/buffer.h"
+#include "sim/servers/server/exits/crash.h"
+#include "sim/servers/server/protocols/buffer.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/server/sdk/sdk.h"
+#include "sim/servers/server/sdk/sdk.h"
 
 #include <criterion/criterion.h>
 #include <jansson.h>

@@ -7,7 +7,7 @@ set -eu
 [ -x /usr/bin/python3 ] || skip "needs /usr/bin/python3"
 
 test_case "the benchmark prints a time for a flaw, and fails on a miss"
-set -- python3 "$root/sim/bench/fuzz_yield.py" 60
+set -- python3 "$root/sim/cmd/bench/fuzz_yield.py" 60
 command_gives 0 '^follower_reads,[0-9.]*,[0-9]*,history.*,read by a follower,yes$' \
     "$@" "$root/tests/flaws/raft/flaws.csv:follower_reads" "$faultline"
 command_gives 1 '^minority_wins,missed' "$@" "$root/tests/flaws/raft/flaws.csv:minority_wins" "$faultline" --seeds 1

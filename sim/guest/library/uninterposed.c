@@ -1,8 +1,0 @@
-/* Replaces interpose.c in sanitizer builds, where a core calls the C library directly. */
-/* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/guest/library/interpose.h"
-
-bool guest_interposes(void)
-{
-    return false;
-}
