@@ -65,7 +65,7 @@ static bool may_elect(const struct rules_cluster *cluster, uint32_t candidate, u
     return check_is_quorum(cluster->quorums, CHECK_TO_ELECT, poll);
 }
 
-static bool may_have_won(const struct rules_member *candidate, const struct rules_term *term)
+bool shown_may_have_won(const struct rules_member *candidate, const struct rules_term *term)
 {
     uint64_t supporters = 0;
     for (const struct rules_peer *peer = term->peers; peer; peer = peer->next) {
@@ -124,7 +124,7 @@ static void receive_vote(struct check_rules *rules, const struct rules_member *m
         rules_peer(rules, term, own->from)->voted_for |= shown_bit(member->number);
     }
     bool is_campaigning = candidate->status.role == RAFT_CANDIDATE && candidate->status.term == number;
-    if (is_campaigning && may_have_won(member, term)) {
+    if (is_campaigning && shown_may_have_won(member, term)) {
         candidate->unelected_moment = 0;
     }
     if (is_certain) {

@@ -47,7 +47,14 @@ static void check_claim(struct check_rules *rules, const struct rules_member *me
     }
 
     if (!shown_may_have(rules, member, request->last)) {
-        shown_explain_claim(rules, member, true);
+        /* After a voter's double vote, a second winner has entries of that term which no message has carried. */
+        const struct rules_term *term = rules_find_term(member->cluster, request->last.term);
+        bool has_other_leader = term && term->leader != RAFT_NONE && term->leader != member->number;
+        if (has_other_leader && shown_may_have_won(member, term)) {
+            shown_doubt_logs(rules, member->cluster, SHOWN_TWO_LEADERS);
+        } else {
+            shown_explain_claim(rules, member, true);
+        }
     } else if (image->log.index > 0 && rules_lacks(member->cluster, request->last, image->log)) {
         shown_explain_claim(rules, member, false);
     }
@@ -452,8 +459,14 @@ static void credit(struct check_rules *rules, const struct rules_member *member,
     }
 
     if (!is_accepted) {
+        /* A faulty follower may accept entries without their predecessor, and its leader cannot tell. */
+        bool answers_append = message->own.kind == CHECK_SHOWN_APPEND_REPLY && shown_is_set(&message->request) &&
+                              message->request.term == term->number;
         message->request.term = term->number;
         message->highest_index = shown_most_acknowledged(rules, member, term);
+        if (answers_append) {
+            message->highest_index = rules_max(message->highest_index, message->request.last.index);
+        }
         message->last_sent_moment = message->own.sent.moment;
     } else if (message->stated_index > message->highest_index) {
         raft_index most = rules_min(message->stated_index, shown_most_acknowledged(rules, member, term));

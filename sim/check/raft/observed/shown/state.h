@@ -348,6 +348,11 @@ void shown_say_application(struct check_rules *rules, struct check_breach *breac
 /* Returns the last replacement that has removed this index from the member's log, or NULL. */
 const struct shown_replacement *shown_find_replacement(const struct shown_member *member, raft_index index);
 
+/* --- arrivals.c --- */
+
+/* Whether the votes that have reached the candidate may be enough, if the uncertain ones were grants. */
+bool shown_may_have_won(const struct rules_member *candidate, const struct rules_term *term);
+
 /* --- messages.c --- */
 
 bool shown_may_acknowledge(const struct check_sighting *message);
