@@ -17,7 +17,6 @@ struct script_act {
     char *name;                /* "lease1"; NULL: it has no result, or none that matters. */
     uint64_t task;             /* The coroutine that did it; 0: a callback. */
     bool waits;                /* For the world: it is to be spawned. */
-    bool is_demand;            /* Always false: assertions are not recorded. */
     bool is_polled;            /* A call that eventually or always makes again and again. */
     bool is_void;              /* It was refused. */
     char why[SCRIPT_TAPE_WHY]; /* What of it cannot be written down; "" nothing. */
@@ -49,7 +48,6 @@ struct script_tape {
     char why[SCRIPT_TAPE_WHY];
     enum script_tape_content content; /* May be set before the run. */
     struct base_buffer events;
-    uint64_t failed_task; /* Unused. */
     uint32_t leader;      /* In the last event that names one. */
 };
 
