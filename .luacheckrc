@@ -28,9 +28,9 @@ files["**/*driver.lua"] = {
 }
 files["sim/explain/shrink"] = { std = "lua54" }
 files["sim/servers/drivers"] = { std = "lua54", read_globals = { "base64", "exec", "fail", "http", "random", "write_file" } }
--- tests/findings/README.md explains these.
-files["tests/findings/rig"] = { std = "lua54", read_globals = { "check", "trips", "unless", "even_if", "with", "wait", "SECOND" } }
-files["tests/findings/pairs"] = files["tests/findings/rig"]
-files["tests/raft_rules/causes.lua"] = files["tests/findings/rig"]
-files["tests/raft_rules/delays.lua"] = files["tests/findings/rig"]
-files["tests/raft_rules/model.lua"] = files["tests/findings/rig"]
+-- tests/check/finding/README.md explains these.
+files["tests/check/finding/rig"] = { std = "lua54", read_globals = { "check", "trips", "unless", "even_if", "with", "wait", "SECOND" } }
+files["tests/check/finding/pairs"] = files["tests/check/finding/rig"]
+files["tests/servers/raft_rules/causes.lua"] = files["tests/check/finding/rig"]
+files["tests/servers/raft_rules/delays.lua"] = files["tests/check/finding/rig"]
+files["tests/servers/raft_rules/model.lua"] = files["tests/check/finding/rig"]

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # What would ship: needs nothing but a C library's memory functions, and a test
-# (tests/purity.sh) sees to it.
+# (tests/structure/purity.sh) sees to it.
 faultline_library(core
     SOURCES
         base/arena.c

@@ -8,7 +8,7 @@ set -eu
 source=$(cd "$(dirname "$0")/.." && pwd)
 release=$1 system=$source/build-bare/$1
 shift
-. "$source/tests/install/bare.sh"
+. "$source/tests/cmd/install/bare.sh"
 
 sh "$source/scenarios/install.sh" debootstrap git
 bare "$system.minimal" "$release"

@@ -1,5 +1,5 @@
 /* pcg64 is a linear congruential generator of 128 bits, whose output is the state's two halves, combined and rotated
- * (XSL RR). conda-forge has no PCG library, so only tests/sim/pcg.cpp uses that, to compare the numbers. */
+ * (XSL RR). conda-forge has no PCG library, so only tests/base/pcg.cpp uses that, to compare the numbers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/pcg.h"
 

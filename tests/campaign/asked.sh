@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # asked.sh PROGRAM: the stock swarm makes every call that the scenario language has for clients,
 # leases and watches, and a small campaign asks for everything that a member can be asked: all that
 # clients ask for of leaders, of followers, and of somebody who is neither.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # bounds.sh PROGRAM: a bound that lacks some of its values gets a note, a warning or no verdict, in proportion to the cause.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

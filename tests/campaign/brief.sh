@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # brief.sh PROGRAM: --brief fits a screen, and reports name the system and compare it with the built-in core.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../servers/server/common.sh"
 
 fits() {
     LC_ALL=C.UTF-8 grep -E '.{101}' out && fail "a line is wider than 100 columns"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (sanitized): PROGRAM
 # bundle.sh PROGRAM: what a sweep left is packed with all that it takes to make it again, and is made again
 # where nothing else of it is; what was changed on the way is named.
 set -eu

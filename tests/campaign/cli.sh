@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # cli.sh PROGRAM: type what people type, and what they mistype; compare all that is said,
 # and every exit status, with cli.txt. REWRITE=1 writes it anew, for review as a diff.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # defaults.sh PROGRAM: commands work without further set-up, or say first what is missing.
 # shellcheck source=tests/campaign/harness.sh
 . "$(dirname "$0")/harness.sh"

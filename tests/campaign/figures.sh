@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # figures.sh PROGRAM: figures with panels, units and published curves; rows about two points and about a
 # published distribution; a mistake is told before anything runs, and why a figure is missing at its end.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # findings.sh PROGRAM: grouping by signature, and --known.
 # shellcheck source=tests/campaign/harness.sh
 . "$(dirname "$0")/harness.sh"

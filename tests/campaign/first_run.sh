@@ -1,10 +1,11 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # first_run.sh PROGRAM: scenarios/run.sh keeps one report per system and applies a server's known findings.
 # It runs in a small imitation of the repository, in which building and downloading do nothing.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../servers/server/common.sh"
 mkdir -p build scenarios/failures scenarios/servers/claims scenarios/servers/etcd
 cp "$root/scenarios/run.sh" scenarios
 touch scenarios/build.sh scenarios/servers/download.sh

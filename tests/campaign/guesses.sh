@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # guesses.sh PROGRAM: a wrong first guess names the right command, and the help starts small.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)

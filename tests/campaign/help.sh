@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # help.sh PROGRAM: each command's example is valid, and each option has a task and is in every form of the help.
 set -euf
 # shellcheck source=tests/helpers.sh

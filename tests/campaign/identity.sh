@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # identity.sh PROGRAM: merge, --resume and verify never mix campaigns or drop a violation.
 # shellcheck source=tests/campaign/harness.sh
 . "$(dirname "$0")/harness.sh"

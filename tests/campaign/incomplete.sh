@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # incomplete.sh PROGRAM: a campaign that did not run everything never looks green.
 # shellcheck source=tests/campaign/harness.sh
 . "$(dirname "$0")/harness.sh"

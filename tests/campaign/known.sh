@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, sanitized): PROGRAM
 # known.sh PROGRAM: scopes and reports of known findings, and mistakes that used to pass unnoticed.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # layout.sh PROGRAM: the console's default layout, remedies, and the units of metrics.
 # shellcheck disable=SC2030,SC2031 # Subshells keep each variable to its case.
 set -eu

@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # limits.sh PROGRAM CC: --seed-time covers a server's own time, and --resume repeats what the host killed.
 set -eu
-# shellcheck source=tests/ending/on_kv.sh
-. "$(dirname "$0")/../ending/on_kv.sh"
+# shellcheck source=tests/world/ending/on_kv.sh
+. "$(dirname "$0")/../world/ending/on_kv.sh"
 
 variant 'd.exits = { stop = 0 }' # This saves the trial boot, in which the server would burn too.
 on_kv 3 'exceeded 300ms of CPU time' 'sleep(100)' --server-args=--burn --seed-time 300ms

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # names.sh PROGRAM: unusual names and paths survive reports, replay lines and bundles.
 # shellcheck source=tests/campaign/harness.sh
 . "$(dirname "$0")/harness.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): PROGRAM
 # origin.sh PROGRAM: whoever finds a table, a figure, a page or a results file can tell what made it; and
 # the same program under another commit goes on with what it began.
 set -eu

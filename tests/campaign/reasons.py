@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 """reasons.py PROGRAM: produces each kind of reason, and demands its sentence in each format. Prints that table."""
 
 import html

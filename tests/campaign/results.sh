@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # results.sh PROGRAM: what a results file says when the campaign is over: the same verdict
 # as the campaign, over all its shards.
 # shellcheck disable=SC2086 # $options is several words, or none.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # resume.sh PROGRAM: a campaign that is ended half way leaves what it had done, and comes to
 # the same in the end as one that went through.
 # shellcheck disable=SC2086 # $run is several words, or none.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # series.sh PROGRAM: the times of samples, figures over time, bars, ranges, boolean axes, and points without agreement.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

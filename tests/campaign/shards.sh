@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # shards.sh PROGRAM: a campaign in parts comes to the same bytes as one run, whoever numbers the
 # parts and however they are dealt; a part that is lost is named, with the command that runs it.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # shrink.sh PROGRAM: failing runs become small scenarios that break the same promise, the
 # same bytes each time; and what cannot be shrunk is told from what need not be.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # storage.sh PROGRAM: results survive readers, second writers and a full disk.
 # shellcheck source=tests/campaign/harness.sh
 . "$(dirname "$0")/harness.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # sweep.sh PROGRAM: what an experiment leaves behind. Tables have what was recorded, a row a
 # value, figures have every curve and what was published, and both are the same each time.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # trace.sh PROGRAM: a run that was written down is read back whole; what is cut, damaged or
 # foreign is named with its place, and so is what cannot be printed.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # warnings.sh PROGRAM: a command warns of the inputs that it ignores, and of the directions that it has guessed.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

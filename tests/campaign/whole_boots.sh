@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # whole_boots.sh PROGRAM: shards take whole boots, and `merge` knows which seeds each kind of shard has.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): ROOT BUILD
 # client_mutants.sh ROOT BUILD: each client-side checker, alone, catches three mutants of the built-in core, and
 # none raises an alarm without a mutant. Unless FAULTLINE_DEEP=1, only each checker's first mutant is tried.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM SANITIZERS
 # histories.sh PROGRAM: how faultline check compares values, explains results and decompresses files.
 set -eu
 samples=$(realpath -e "$(dirname "$0")/histories")

@@ -3,6 +3,8 @@
  * it is judged or refused with a line that is there: here, or by the program as a
  * whole. Whatever comes of it is a verdict, never a crash and never a hang. */
 /* SPDX-License-Identifier: Apache-2.0 */
+/* test: BUILD/tests/history_fuzz 20000 */
+/* test program (slow): BUILD/tests/history_fuzz 200 1000000 PROGRAM */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/random.h"
 #include "sim/check/histories/import.h"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # leases.sh PROGRAM CC: what counts as evidence for `lease`, and which other leases lengthen its grace period.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

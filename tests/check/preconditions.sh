@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): BUILD
 # preconditions.sh BUILD: a mutant trips each precondition of Raft's proofs in the default walks, and `progress` does not
 # take a member's word for its configuration. Most mutants need FAULTLINE_DEEP=1.
 set -eu

@@ -1,6 +1,7 @@
 /* published FOLDER: compare verdicts with those of Porcupine and Knossos on their published histories.
  * tests/README.md describes the folder. */
 /* SPDX-License-Identifier: Apache-2.0 */
+/* test: BUILD/tests/published DATA */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/check/histories/import.h"
 #include "sim/check/histories/unpack.h"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): ROOT PROGRAM
 # selection.sh ROOT PROGRAM: --checks, and what reports say about the checkers that ran.
 set -eu
 # shellcheck source=tests/harness/use_bash.sh

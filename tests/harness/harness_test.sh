@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): ROOT/tests
 # harness_test.sh TESTS: a failed shell test keeps its evidence, and no test depends on the caller's environment.
 set -eu
 tests=$(realpath "$1")
@@ -50,6 +51,6 @@ inner 1 first 'fail first' 'PATH=/absent sqlite3' finish
 inner 1 'sqlit3: command not found' sqlit3 finish
 
 test_case "a test sees only the listed variables"
-command_gives 0 '^FAULTLINE_ETCD=a b$' env CI=true NO_COLOR=1 FAULTLINE_SEEDS=3 FAULTLINE_ETCD='a b' sh "$tests/harness/limited.sh" 9 env
+command_gives 0 '^FAULTLINE_ETCD=a b$' env CI=true NO_COLOR=1 FAULTLINE_SEEDS=3 FAULTLINE_ETCD='a b' sh "$tests/harness/limited.sh" env
 lacks '^CI=\|^NO_COLOR=\|^FAULTLINE_SEEDS='
 finish

@@ -1,4 +1,4 @@
-/* The first seed of a test on generated inputs. tests/run.sh derives it from the commit. */
+/* The first seed of a test on generated inputs. Only a deep run draws another. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef TESTS_HARNESS_LAW_SEED_H
 #define TESTS_HARNESS_LAW_SEED_H

@@ -1,16 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# limited.sh SECONDS COMMAND…: run a test in a fixed environment, and limit the CPU time of each of its processes. Unlike a
-# wall-clock timeout, that does not depend on machine load. Deep tests get ten times as much. The time used goes to FAULTLINE_CPU_FILE.
+# limited.sh COMMAND…: run a test in a fixed environment. The CPU time that it used goes to FAULTLINE_CPU_FILE.
 set -eu
-[ "${FAULTLINE_DEEP:-}" = 1 ] && factor=10 || factor=1
+# The limit ends a process that loops for ever. Unlike a wall-clock timeout, it does not depend on machine load.
+seconds=600
+[ "${FAULTLINE_DEEP:-}" != 1 ] || seconds=6000
 # ulimit -t is not POSIX, but dash and bash have it.
 # shellcheck disable=SC3045
-ulimit -t $(($1 * factor))
-shift
+ulimit -t $seconds
 
 cpu_file=${FAULTLINE_CPU_FILE:-}
-# For selection/measure.sh, each test records the code that it reaches in a folder of its own.
+# For mutants/measure.sh, each test records the conditions that it decides in a folder of its own.
 if [ -n "$cpu_file" ] && [ -n "${FAULTLINE_BLOCKS:-}" ]; then
     FAULTLINE_BLOCKS=$FAULTLINE_BLOCKS/${cpu_file##*/}
     rm -rf "$FAULTLINE_BLOCKS" "$cpu_file"

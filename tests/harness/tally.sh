@@ -71,6 +71,7 @@ check() {
 }
 
 # run_ctest FOLDER OPTION…: ctest counts a skipped test as passed, so count from its JUnit report.
+# If FAULTLINE_ALLOWED_SKIPS names a list, the skip of a test that it lacks is a failure.
 run_ctest() {
     report=$(realpath "$1")/ctest.xml ctest_status=0
     rm -f "$report" "$1"/cpu/*
@@ -79,11 +80,19 @@ run_ctest() {
         printf "cpu: %6.1f s  %s\n", ($1 + $3) * 60 + $2 + $4, name }' "$1"/cpu/* | sort -k 2,2nr
     perl -0777 -ne '
         my ($passed, $failed, $skipped) = (0, 0, 0);
+        my $list = $ENV{FAULTLINE_ALLOWED_SKIPS};
+        my $allowed = $list && do { open(my $in, "<", $list) or die "$list: $!\n"; <$in> };
         while (m{<testcase name="([^"]*)"[^>]*status="(\w+)"(.*?)</testcase>}gs) {
             my ($name, $status, $body) = ($1, $2, $3);
             if ($body =~ /<skipped message="SKIP_/) {
-                $skipped++;
-                print "skipped: $name: ", $body =~ /skipped[:,] ([^<\n]*)/ ? $1 : "no reason given", "\n";
+                my ($reason) = ($body =~ /skipped[:,] ([^<\n]*)/, "no reason given");
+                if ($list && $allowed !~ /^\Q$name\E +\S/m) {
+                    $failed++;
+                    print "FAIL: $name was skipped, and $list does not list it: $reason\n";
+                } else {
+                    $skipped++;
+                    print "skipped: $name: $reason\n";
+                }
             } else {
                 $status eq "run" ? $passed++ : $failed++;
             }

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized):
 # tally_test.sh: the test runner counts neither a skipped nor a missing test as passed, and shows its progress.
 set -eu
 cd "$(dirname "$0")/../.."
@@ -31,6 +32,14 @@ grep -qx relayed "$logs/out"
 [ "$(grep -c '^10 passed' "$logs/out")" = 0 ]
 grep -qx unsuccessful "$logs/out"
 [ "$(grep -c '^  repeat it: ctest ' "$logs/out")" = 2 ]
+
+# In CI, only a listed test may be skipped.
+for listed in optional optional_too; do
+    echo "$listed needs data" >"$logs/skips.txt"
+    FAULTLINE_ALLOWED_SKIPS=$logs/skips.txt run_ctest "$logs" -R optional >"$logs/$listed"
+done
+grep -qx '0 passed, 0 failed, 1 skipped' "$logs/optional"
+grep -qx '0 passed, 1 failed, 0 skipped' "$logs/optional_too"
 
 # The second test ends only when the failure of the first, and a count, have been shown.
 cat >"$logs/CTestTestfile.cmake" <<END

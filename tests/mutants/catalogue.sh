@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized):
 # catalogue.sh: every mutant applies, is distinct and is filed under its module, and the scores
 # and the recorded detections agree with them. Compiles nothing.
 set -eu

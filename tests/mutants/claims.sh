@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): BUILD
 # claims.sh BUILD [CLAIM…]: every claim of scenarios/servers/claims has a row in claims.txt, and its scenarios detect that
 # row's mutant with no more than a real server's checkers. With FAULTLINE_DEEP=1 all rows are tried, and otherwise those
 # of the named claims.

@@ -1,25 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-"""conditions.py BUILD [PATH…]: count the conditions that the tests of every CI run decide, and list the others in those paths.
+"""conditions.py BUILD [PATH…]: count the conditions that the tests decide, and list the others in those paths.
 
-BUILD is the folder of selection/measure.sh.
+BUILD is the folder of measure.sh.
 """
 import sys
-from pathlib import Path
 
 from draw import within
+from measurements import read_measurements
 from switches import Switches
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "selection"))
-from measurements import read_measurements
-from places import tests_of_every_run
 
-
-def measured_in_ci(build):
-    """The measurements of the tests that every CI run has."""
-    counted = tests_of_every_run()
-    measurements = {test: found for test, found in read_measurements(build).items() if test in counted}
+def measured(build):
+    measurements = read_measurements(build)
     if not measurements:
-        print(f"mutants: found no measurement in {build}; run tests/selection/measure.sh", file=sys.stderr)
+        print(f"mutants: found no measurement in {build}; run tests/mutants/measure.sh", file=sys.stderr)
         sys.exit(2)
     return measurements
 
@@ -33,7 +27,7 @@ def select(switches, places):
 
 
 def main(build, *places):
-    decided = {name for found in measured_in_ci(build).values() for name in found["decided"]}
+    decided = {name for found in measured(build).values() for name in found["decided"]}
     mutants = select(Switches(build), places)
 
     for mutant in mutants:

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # samples_test.sh PROGRAM: the draw of the sample servers' mutants, and the steps that score them.
 # A script stands in for the fuzzer, except in the last case.
 set -eu

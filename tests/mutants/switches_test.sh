@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): PROGRAM CC LUA_FLAGS
 # switches_test.sh PROGRAM COMPILER LUA-OPTION…: a switch acts like the removal of its operand, in C and in Lua.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

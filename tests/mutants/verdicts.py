@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""verdicts.py BUILD KEY COUNT SECONDS [PATH[:LINE]…]: run the tests of every CI run on drawn mutants. run.sh calls this.
+"""verdicts.py BUILD KEY COUNT SECONDS [PATH[:LINE]…]: run the measured tests on drawn mutants. run.sh calls this.
 
-BUILD is the folder of selection/measure.sh. The cheapest tests come first, and each runs with all the survivors whose
+BUILD is the folder of measure.sh. The cheapest tests come first, and each runs with all the survivors whose
 conditions it decides. If it fails, a bisection finds the mutants that fail it by themselves.
 """
+import json
 import os
 import resource
 import signal
@@ -13,12 +14,10 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
-from conditions import measured_in_ci, select
+from conditions import measured, select
 from draw import draw
+from measurements import file_name
 from switches import Switches
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "selection"))
-from concerned import list_tests
 
 SKIPPED = 77
 # A mutant may loop for ever. A test counts as hung after a minute and this many times its cost.
@@ -28,6 +27,11 @@ HANG_FACTOR = 20
 def cpu_seconds():
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return usage.ru_utime + usage.ru_stime
+
+
+def list_tests(build):
+    listing = subprocess.run(["ctest", "--test-dir", build, "--show-only=json-v1"], check=True, capture_output=True).stdout
+    return json.loads(listing)["tests"]
 
 
 def trial_of(command, folder, switches, cost_s):
@@ -73,14 +77,14 @@ def in_groups(mutants):
 
 def main(build, key, count, seconds, *places):
     build = Path(build).resolve()
-    switches, measurements = Switches(build), measured_in_ci(build)
+    switches, measurements = Switches(build), measured(build)
     drawn = draw(select(switches, places), key, int(count))
-    tests = sorted((test for test in list_tests(build) if test.name in measurements), key=lambda test: measurements[test.name]["seconds"])
+    tests = [test | measurements[file_name(test["name"])] for test in list_tests(build) if file_name(test["name"]) in measurements]
 
     survivors = {mutant: {"deciding": 0, "met": 0} for mutant in drawn}
-    for test in tests:
-        decided = set(measurements[test.name]["decided"])
-        fails = trial_of(test.command, build / "tests", switches, measurements[test.name]["seconds"])
+    for test in sorted(tests, key=lambda test: test["seconds"]):
+        decided = set(test["decided"])
+        fails = trial_of(test["command"], build / "tests", switches, test["seconds"])
 
         for group in in_groups([mutant for mutant in survivors if mutant.name in decided]):
             has_time = cpu_seconds() < float(seconds)
@@ -90,7 +94,7 @@ def main(build, key, count, seconds, *places):
             if not has_time:
                 continue
             for mutant in noticed(fails, group):
-                print(f"ok {mutant}: {test.name}", flush=True)
+                print(f"ok {mutant}: {test['name']}", flush=True)
                 del survivors[mutant]
 
     for mutant, counts in survivors.items():

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # activity.sh PROGRAM: the activity plot on the built-in core, and its way through results files.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)

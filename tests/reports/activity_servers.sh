@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # activity_servers.sh PROGRAM: the activity plot on real etcd, and the causes that reports give for its recovery times.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../servers/server/common.sh"
 # shellcheck source=tests/reports/activity_helpers.sh
 . "$root/tests/reports/activity_helpers.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM BUILD/tests/pages
 # browser.sh PROGRAM [FOLDER]: both pages in a real browser, light and dark: no error, no request to
 # anywhere, keys and links work, texts can be read. FOLDER is where pictures of them are left.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # consumers.sh PROGRAM: what reads our reports agrees with them: Perl's prove on --tap,
 # xmllint on --junit with what Jenkins allows. The scenarios have names that both would
 # like to take for something else.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # exports.sh PROGRAM: a run as other tools read it is read back by readers that are not the
 # program's own: Perl's JSON, SQLite's CSV, the forms that ShiViz and Mermaid document. A
 # history is also judged again, as one of Jepsen's.

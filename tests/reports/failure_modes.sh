@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # failure_modes.sh PROGRAM: the five failure modes on the console, in JSON and on pages.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)

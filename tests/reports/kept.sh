@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM CC
 # kept.sh PROGRAM CC: a results file keeps coverage, a server's run diagram and the end of its log.
 set -eu
 # shellcheck source=tests/campaign/timeline/common.sh

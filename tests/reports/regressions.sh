@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # regressions.sh PROGRAM: --max-regression fails on a significant change for the worse, and on nothing else.
 set -eu
 # shellcheck source=tests/helpers.sh

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # rendering.sh PROGRAM: a researcher's tools read what Faultline exports. Each kind of SVG file has the same pixels in
 # librsvg as in Chromium, and pandas loads each table without options.
 set -eu

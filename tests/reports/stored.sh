@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # stored.sh PROGRAM: what each release stored still opens, and says the same. Release 0.15.0 wrote old/reports.txt.
 set -eu
-# shellcheck source=tests/ci/common.sh
-. "$(dirname "$0")/../ci/common.sh"
+# shellcheck source=tests/cmd/ci/common.sh
+. "$(dirname "$0")/../cmd/ci/common.sh"
 old=$here/old
 cp "$old"/* .
 gzip -d results-*.db.gz

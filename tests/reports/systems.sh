@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # systems.sh PROGRAM: `report` on several results files compares their systems.
 set -eu
 # shellcheck source=tests/helpers.sh

@@ -39,7 +39,7 @@ static char *read_all(const char *path)
 /* All but the version of the program, which stands before the events. */
 Test(perfetto, tiny_run_reads_as_in_the_golden_file)
 {
-    const char *path = GOLDEN_FOLDER "/perfetto.json";
+    const char *path = TESTS_FOLDER "/reports/perfetto.json";
     char *text = tiny_trace(false);
     if (getenv("REWRITE")) {
         FILE *out = fopen(path, "wb");

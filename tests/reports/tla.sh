@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # tla.sh PROGRAM: etcd's trace validation accepts exported runs, and rejects a corrupted one.
 # FAULTLINE_ETCD_TLA is the folder tla/ of github.com/etcd-io/raft. FAULTLINE_TLC_CLASSPATH lists
 # tla2tools.jar and CommunityModules-deps.jar. Both take absolute paths.

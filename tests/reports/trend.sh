@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # trend.sh PROGRAM: what a later campaign is told of earlier ones: what changed is named, what only
 # looks like it is not, and the page draws it.
 set -eu

@@ -1,6 +1,7 @@
 /* view FOLDER: runs of real scenarios as a trace for Perfetto and as a page, and
  * whether each is what its readers take it for. Ends with "N passed, N failed". */
 /* SPDX-License-Identifier: Apache-2.0 */
+/* test: BUILD/tests/view ROOT */
 #define _XOPEN_SOURCE 700
 #include "reports/html/page.h"
 #include "reports/export/perfetto.h"

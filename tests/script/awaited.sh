@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # awaited.sh PROGRAM: an `await` that discards a task's false result does not count as reading it.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

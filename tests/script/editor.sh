@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # What editors and readers are told of the language is true: scenarios/faultline.d.lua is
 # what `faultline help lua` writes, with a type for everything; scenarios/manual/reference.md
 # is `faultline help reference`, and every error code is in the manual; every option that a table takes is in `faultline help

@@ -37,7 +37,7 @@ static void add_text(struct text *text, const char *data)
 static void read_golden(const char *name, struct text *out)
 {
     char path[1200];
-    snprintf(path, sizeof path, GOLDEN_FOLDER "/%s", name);
+    snprintf(path, sizeof path, TESTS_FOLDER "/script/%s", name);
     FILE *file = fopen(path, "rb");
     cr_assert(file, "%s can be read", path);
     out->size = fread(out->data, 1, TEXT_MAX - 1, file);
@@ -104,7 +104,7 @@ static void run_case(const char *script, size_t size, struct text *out)
 static void write_golden(const char *name, const struct text *text)
 {
     char path[1200];
-    snprintf(path, sizeof path, GOLDEN_FOLDER "/%s", name);
+    snprintf(path, sizeof path, TESTS_FOLDER "/script/%s", name);
     FILE *file = fopen(path, "wb");
     cr_assert(file);
     cr_assert_eq(fwrite(text->data, 1, text->size, file), text->size);

@@ -2,6 +2,8 @@
  * little, are opened and run: here, or by the program as a whole. Whatever comes of it
  * is a verdict, never a crash and never a hang. */
 /* SPDX-License-Identifier: Apache-2.0 */
+/* test: BUILD/tests/script_fuzz HERE 500 */
+/* test program (slow): BUILD/tests/script_fuzz HERE 100 1000 PROGRAM */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/random.h"
 #include "sim/script/diagnostics/warnings.h"

@@ -4,6 +4,7 @@
  * The tree is printed with parentheses around every operation, and with a new name for every local. If its precedence
  * and scopes are Lua's, that text compiles to the same code. */
 /* SPDX-License-Identifier: Apache-2.0 */
+/* test: BUILD/tests/script_syntax_fuzz ROOT 10000 */
 #define _XOPEN_SOURCE 700
 #include "sim/base/random.h"
 #include "sim/script/state.h"

@@ -56,7 +56,7 @@ Test(script_modules, each_has_the_text_of_its_file)
     static char text[1 << 20];
     for (const struct script_module *module = script_modules; module->name; module++) {
         char path[4096];
-        (void)snprintf(path, sizeof path, "%s/../../%s", GOLDEN_FOLDER, module->chunk_name + 1);
+        (void)snprintf(path, sizeof path, "%s/../%s", TESTS_FOLDER, module->chunk_name + 1);
         FILE *file = fopen(path, "rb");
         cr_assert(file, "%s", path);
         text[fread(text, 1, sizeof text - 1, file)] = '\0';

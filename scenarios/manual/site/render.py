@@ -55,7 +55,7 @@ def caption(attributes: str, body: str) -> str:
 
 
 def convert_page(page: Path, linked: list[Path]) -> str:
-    """MkDocs knows neither the attributes that tests/docs/manual.py reads from a fence, nor indented fences."""
+    """MkDocs knows neither the attributes that tests/manual/manual.py reads from a fence, nor indented fences."""
     text = page.read_text(encoding="utf-8")
     parts, position = [], 0
     for block in CODE_BLOCK.finditer(text):

@@ -1,5 +1,5 @@
 -- The known bugs of etcd. The releases are those of etcd's changelogs. After a change, regenerate the table in
--- ../README.md by running tests/catalogue/table.sh with REWRITE=1.
+-- ../README.md by running tests/script/catalogue/table.sh with REWRITE=1.
 local causes, damage = require "causes", require "causes.damage"
 
 local ISSUES = "https://github.com/etcd-io/etcd/issues/"

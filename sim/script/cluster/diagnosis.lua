@@ -2,7 +2,7 @@
 -- Turns the problems that an operator's files show into one diagnosis. No other place gives advice about them.
 --
 -- Files cannot prove that a member has no data, or still has it. So no advice deletes data, founds a cluster, or starts
--- a member that may have lost its folder. tests/cluster/remedies.lua carries out each remedy on etcd; a problem
+-- a member that may have lost its folder. tests/servers/cluster/remedies.lua carries out each remedy on etcd; a problem
 -- without a tested remedy gets only the commands that show what the members hold, and etcd's own procedure.
 
 ---@alias faultline.topic "member"|"setting"|"address"|"certificate"|"damage"|"quota"|"corruption"|"split"

@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM CC
 # causes.sh PROGRAM CC: a failure gives its rule, then its likely cause with file and line, and unrelated notes last.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../../servers/server/common.sh"
 
 # Like Nomad, it makes a call that is not supported, and exits with 1 after SIGTERM.
 "$2" -x c -o server - <<'END'

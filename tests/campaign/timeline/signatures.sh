@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM CC
 # signatures.sh PROGRAM CC: a crash's signature has its error, and the signatures of 0.3.0 still match.
 set -eu
 # shellcheck source=tests/campaign/timeline/common.sh

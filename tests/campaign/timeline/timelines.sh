@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM CC
 # timelines.sh PROGRAM CC: a timeline has the cause of a server's failure.
 set -eu
 # shellcheck source=tests/campaign/timeline/common.sh

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM CC
 # unjudged.sh PROGRAM CC: a run that is not judged shows its failure, or its true reason.
 set -eu
 # shellcheck source=tests/campaign/timeline/common.sh

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # accepted.sh PROGRAM CC: a line in --known removes no check.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh

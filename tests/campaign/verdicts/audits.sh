@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # audits.sh PROGRAM CC: a strict scenario does not pass on an audit that it has neither completed nor read.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh

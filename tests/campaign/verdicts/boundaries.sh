@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): PROGRAM CC
 # boundaries.sh PROGRAM CC: inputs that only one operand of a condition tells apart; see tests/mutants/README.md.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh

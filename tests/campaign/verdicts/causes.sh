@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # causes.sh PROGRAM CC: an entry of --known accepts one cause with any symptom, and no other cause.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh

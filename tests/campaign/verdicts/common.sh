@@ -8,13 +8,13 @@ compiler=$2
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 export XDG_CACHE_HOME="$work/cache"
-cp "$root/tests/ending/kv_driver.lua" .
+cp "$root/tests/world/ending/kv_driver.lua" .
 
 # build_kv FOLDER [SED-SCRIPT]: FOLDER/kv is the server of kv_driver.lua, with that change.
 build_kv() {
     mkdir -p "$1"
-    sed "${2:-}" "$root/tests/ending/kv.c" >"$1/kv.c"
-    [ -z "${2:-}" ] || ! cmp -s "$1/kv.c" "$root/tests/ending/kv.c" || abort "the change $2 does not apply"
+    sed "${2:-}" "$root/tests/world/ending/kv.c" >"$1/kv.c"
+    [ -z "${2:-}" ] || ! cmp -s "$1/kv.c" "$root/tests/world/ending/kv.c" || abort "the change $2 does not apply"
     "$compiler" -O0 -o "$1/kv" "$1/kv.c"
 }
 

@@ -1,13 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # etcd.sh PROGRAM: the unsafe election of `init --example app`, with the scenario of 0.10.0,
 # shows its flaw, and cannot pass by rewording its output.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../../servers/server/common.sh"
 export XDG_CACHE_HOME="$work/cache"
 gives 0 app.lua init --example app
-cp "$root/tests/lock_check/released_example.lua" app.lua
+cp "$root/tests/script/lock_check/released_example.lua" app.lua
 set -- run app.lua --program ./lead.sh --program sleep --seed 1
 
 # The leader loses its lease, and many faults of no account follow.

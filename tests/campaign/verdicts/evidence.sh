@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # evidence.sh PROGRAM: what was not tested does not pass for tested, and a server's text stays text.
 set -eu
 # shellcheck source=tests/helpers.sh

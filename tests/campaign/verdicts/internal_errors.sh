@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): PROGRAM CC
 # internal_errors.sh PROGRAM CC: a failed assertion of a built-in Lua module is neither a finding nor a pass.
 # Each case breaks an invariant by replacing a function of Lua's library, which those modules share with the user's file.
 set -eu
@@ -26,7 +27,7 @@ write_case "c:await_healthy() expect(c:client():put('k', 'v'))
 gives 3 "$internal" run case.lua --seeds 100 --jobs 1
 
 test_case "a template, whose other errors reject the request"
-"$2" -o store "$root/tests/drivers/templates/store.c"
+"$2" -o store "$root/tests/servers/drivers/templates/store.c"
 cat >driver.lua <<'END'
 local gsub = string.gsub
 function string.gsub(text, ...)

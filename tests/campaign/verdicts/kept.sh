@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # kept.sh PROGRAM CC: the inputs of kept.py, and the seeds that --time discards.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh
@@ -11,7 +12,7 @@ cp base/kv .
 echo 'local d = require "kv_driver"; d.guarantees = { "progress" }; return d' >unchecked.lua
 mkdir faultline
 cp "$root/sim/world/guest/core.h" faultline
-"$compiler" -fPIC -shared -DREPORTED -I. -o core.so "$root/tests/cores/thesis_raft.c"
+"$compiler" -fPIC -shared -DREPORTED -I. -o core.so "$root/tests/world/guest/thesis_raft.c"
 printf '%s\n' 'expect: the builds differ: other: *' 'durability: *' >unrelated.txt
 
 cat >compared.lua <<'END'

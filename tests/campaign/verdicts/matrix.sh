@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # matrix.sh PROGRAM CC: each command on each kind of target passes a sound input, and fails a broken one.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh
@@ -16,7 +17,7 @@ cp sound/kv .
 echo 'local d = require "kv_driver"; d.guarantees = { "progress" }; return d' >unchecked.lua
 mkdir -p faultline image/data image/tmp folder
 cp "$root/sim/world/guest/core.h" faultline
-"$compiler" -fPIC -shared -DREPORTED -I. -o core.so "$root/tests/cores/thesis_raft.c"
+"$compiler" -fPIC -shared -DREPORTED -I. -o core.so "$root/tests/world/guest/thesis_raft.c"
 "$compiler" -static -o ticket "$here/ticket.c"
 cp ticket image
 python3 "$root/scenarios/compose/make_image.py" ticket.tar ticket:1 --packages '' --add image

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # reruns.sh PROGRAM CC: only a completed run refutes a difference, and the comparison's exemptions are narrow.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # runners.sh PROGRAM CC: a log is no runner, a runner without a summary has not passed, and entries of 0.9.0 still match.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh
@@ -61,7 +62,7 @@ test_case "Node.js exits with 0 after a failure, before its summary"
 once 1 '^elects fails' -- node --test-reporter=spec exit.test.js
 
 test_case "an entry of 0.9.0 accepts the only failure of Node.js"
-cp "$root/tests/suites/runners/store.test.js" .
+cp "$root/tests/cmd/suites/runners/store.test.js" .
 echo "$exited exit status N after: # duration_ms *" >known.txt
 once 0 '^A known failure' --env MODE=known --known known.txt -- node --test-reporter=tap store.test.js
 once 1 '^issue202 fails' --env MODE=new --known known.txt -- node --test-reporter=tap store.test.js

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # scopes.sh PROGRAM COMPILER: a line that a campaign prints for --known accepts the failure of its scenario, and of no other.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh

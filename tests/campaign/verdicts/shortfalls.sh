@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # shortfalls.sh PROGRAM CC: each check that a user can demand gets no data, and half of it.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh

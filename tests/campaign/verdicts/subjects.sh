@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # subjects.sh PROGRAM CC: a command does not pass in silence if it left its subject untested.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh
@@ -66,8 +67,8 @@ done
 gives 0 '1 held' "$@" --param file=/counter --param then=: --param wait=61s
 
 test_case "a driver's leases are unchecked without that guarantee"
-cp "$root/tests/server/drivers/memory_driver.lua" .
-"$compiler" -o echo "$root/tests/server/drivers/echo.c"
+cp "$root/tests/servers/server/drivers/memory_driver.lua" .
+"$compiler" -o echo "$root/tests/servers/server/drivers/echo.c"
 sed 's/"lease", //' memory_driver.lua >template.lua
 write_case 'c:await_healthy(); expect(c:client():put("k", "v"))'
 gives 0 "^warning: the driver's leases are unchecked" run case.lua --server template.lua

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # timelines.sh PROGRAM CC: a timeline has the faults that matter, and `explain` opens with those that suffice.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh
@@ -79,8 +80,8 @@ has 'stopped by --fail-fast' report.html
 has '"objections": *\[\]' report.json
 
 test_case "faultline server gives no hint about the driver for a term that the server has lost"
-"$compiler" -o echo "$root/tests/server/drivers/echo.c"
-cp "$root/tests/server/drivers/quorum_driver.lua" .
+"$compiler" -o echo "$root/tests/servers/server/drivers/echo.c"
+cp "$root/tests/servers/server/drivers/quorum_driver.lua" .
 echo 'local d = require "quorum_driver"
 local status = d.status
 function d.status(m)

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # triggers.sh PROGRAM CC: a fault gets the same verdict in a loop or a function as on a line of its own.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh

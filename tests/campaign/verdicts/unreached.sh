@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # unreached.sh PROGRAM CC: a check that never ran has not held, and the console says what was done.
 # shellcheck disable=SC2016 # The simulated shell expands these.
 set -eu

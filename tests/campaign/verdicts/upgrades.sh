@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): PROGRAM CC
 # upgrades.sh PROGRAM CC: inputs of earlier releases keep their results.
 set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh
@@ -22,7 +23,7 @@ gives 3 'needs server processes' replay "$root/scenarios/research/slowfaults.lua
 test_case "a sole voter that leads in term 0 serves leases, and lets them expire"
 mkdir faultline
 cp "$root/sim/world/guest/core.h" faultline
-"$compiler" -fPIC -shared -I. -DTERM=0 -o core.so "$root/tests/cores/fixed_leader.c"
+"$compiler" -fPIC -shared -I. -DTERM=0 -o core.so "$root/tests/world/guest/fixed_leader.c"
 write_case 'expect(c:await_leader().term == 0)
 expect(c:audit { steps = { "serve" } })
 local client = c:client()

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # blind_spots.sh PROGRAM: rewritten keys, lease lookups, cancelled watches and learners, on real etcd.
 set -eu
 # shellcheck source=tests/check/client/common.sh

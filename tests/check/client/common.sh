@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../../servers/server/common.sh"
 
 # verdict STATUS PATTERN SCENARIO [ARGUMENT…]: a scenario of the Lua file that is named like the test.
 verdict() {

@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM CC
 # drivers.sh PROGRAM COMPILER: other clients and the final reads of each replica, with a driver in Lua.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../../servers/server/common.sh"
 "$2" -O0 -pthread -o replica "$here/replica.c"
 cp "$here/replica_driver.lua" .
 

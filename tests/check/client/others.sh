@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # others.sh PROGRAM: tools, applications, HTTP requests and proxies are checked clients of real etcd.
 set -eu
 # shellcheck source=tests/check/client/common.sh

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # proxy.sh PROGRAM: the final checks blame a watch through etcd's proxy only if the proxy could have delivered its events.
 set -eu
 # shellcheck source=tests/check/client/common.sh

@@ -3,6 +3,7 @@
  * second store gets the same operations, compacts at other times, and is replaced
  * now and then by one restored from a snapshot of the first. */
 /* SPDX-License-Identifier: Apache-2.0 */
+/* test (slow): BUILD/tests/kv_random 1000 1000 */
 #include "core/kv/watch.h"
 #include "tests/core/kv/kv_model.h"
 #include "tests/core/kv/kv_support.h"

@@ -2,6 +2,7 @@
  * table of leases in which every question is answered by a walk; the scan is the
  * walk that etcd's loop makes every half second. */
 /* SPDX-License-Identifier: Apache-2.0 */
+/* test: BUILD/tests/lease_random */
 #include "core/lease/checkpoint_schedule.h"
 #include "core/lease/lease.h"
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* test: BUILD/tests/raft_random */
 /* raft_random [SEEDS [STEPS [FIRST]]]: random clusters, STEPS things happen to each
  * of them; then everything works and must make progress. */
 #include "tests/core/raft/random_cluster.h"

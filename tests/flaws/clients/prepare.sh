@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Puts the programs of tests/lock_check and their scenarios into the current folder.
+# Puts the programs of tests/script/lock_check and their scenarios into the current folder.
 set -eu
 sample=$(dirname "$0")
 programs=$sample/../../lock_check

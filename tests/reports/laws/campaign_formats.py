@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 """campaign_formats.py PROGRAM: each report of a generated campaign agrees with what its scenarios were written to do."""
 import json
 import random

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 """console.py PROGRAM: the console's layouts leave out only what they show elsewhere."""
 import os
 import pty

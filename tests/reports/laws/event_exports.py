@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 """event_exports.py PROGRAM: the exports of one run show what its scenario did."""
 import csv
 import json

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 """figure_data.py PROGRAM: gnuplot gets the values that an experiment recorded, and its failures are reported.
 
 A shell script takes gnuplot's place; rendering.sh runs the real one."""

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 """job_summary.py PROGRAM: the summary for GitHub Actions says what it truncates, and is never lost silently."""
 import re
 

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 """raft_trace.py PROGRAM: each line of an exported Raft trace is a step that Raft allows in the state that the line reports.
 
 tla.sh asks etcd's specification itself, but needs TLC. The same run's CSV says which steps must be there."""

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 """stored_results.py PROGRAM: reports from results files that are partial, damaged, foreign or compared."""
 import json
 import os

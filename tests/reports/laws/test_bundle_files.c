@@ -3,7 +3,7 @@
 #define _XOPEN_SOURCE 700
 #include "reports/bundle.h"
 #include "reports/db/db_schema.h"
-#include "tests/sim/host_files.h"
+#include "tests/world/host_files.h"
 
 #include <criterion/criterion.h>
 #include <sqlite3.h>

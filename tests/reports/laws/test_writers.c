@@ -6,7 +6,7 @@
 #include "reports/plot/figures_origin.h"
 #include "reports/write_error.h"
 #include "sim/check/finding/finding.h"
-#include "tests/sim/host_files.h"
+#include "tests/world/host_files.h"
 
 #include <criterion/criterion.h>
 #include <errno.h>

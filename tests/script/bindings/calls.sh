@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # calls.sh PROGRAM: calls work in their natural order, and get the same errors on the core and on etcd.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../../servers/server/common.sh"
 cp "$here"/*.lua .
 core_seeds=100 etcd_seeds=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || core_seeds=2000 etcd_seeds=30

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # console.sh PROGRAM: tables fit the terminal, and numbers have three digits and a unit.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

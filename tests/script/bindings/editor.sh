@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): PROGRAM
 # editor.sh PROGRAM: lua-language-server has no warning on what init writes, and still finds a guessed name.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

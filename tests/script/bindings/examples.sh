@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): PROGRAM
 # examples.sh PROGRAM: what a newcomer copies holds on many seeds. Without FAULTLINE_DEEP, only on one that is hard.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../../servers/server/common.sh"
 
 gives 0 '' init failures --example failures
 gives 0 '1 held' run failures/partition.lua --seed 343

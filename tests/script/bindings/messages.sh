@@ -1,14 +1,15 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM CC
 # messages.sh PROGRAM CC: faults of single messages, on the built-in core and on external ones.
 set -eu
-# shellcheck source=tests/cores/common.sh
-. "$(dirname "$0")/../../cores/common.sh"
+# shellcheck source=tests/world/guest/common.sh
+. "$(dirname "$0")/../../world/guest/common.sh"
 start='c:await_converged() local leader, follower = c:leader(), c:followers()[1]'
 
 test_case "each fault does what it says"
 gives 0 '7 held' run "$here/messages.lua" --seeds 20 --jobs 1
-build -DREPORTED "$root/tests/cores/thesis_raft.c"
+build -DREPORTED "$root/tests/world/guest/thesis_raft.c"
 core 0 '7 held' "$here/messages.lua" --seeds 5
 
 test_case "the counterexamples reach their situations"
@@ -24,7 +25,7 @@ runs 2 'did you mean c:inject("campaign"' "$start follower:campaign()"
 runs 2 'cannot block' "$start c:inject('drop', { where = function() sleep(1) end }) sleep(1)"
 runs 0 '1 held' "$start c:inject('hold', { on = leader, where = function(m) return m.term > 0 end }) sleep(1)"
 core 3 'needs the field term of a message' case.lua --seeds 1
-build -I"$root/tests/cores/contract1" "$root/tests/cores/fixed_leader.c"
+build -I"$root/tests/world/guest/contract1" "$root/tests/world/guest/fixed_leader.c"
 core 3 'lacks FL_UNORDERED; the nearest fault is c:hold' case.lua --seeds 1
 
 test_case "timelines and explain tell the cause from a bystander"

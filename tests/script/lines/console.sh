@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # console.sh PROGRAM: what the console says agrees with itself.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # etcd.sh PROGRAM: the script's view, the prompt and a forced cluster on real etcd.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../../servers/server/common.sh"
 
 test_case "the laws of generated.py"
 for law in faults prompt; do

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # laws.sh PROGRAM: the laws of generated.py.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

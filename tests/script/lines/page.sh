@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (unsanitized): PROGRAM
 # page.sh PROGRAM: on the run page, a line of the source and its events select each other.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # prompt.sh PROGRAM: replay -i, fed from a pipe.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

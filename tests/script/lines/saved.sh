@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # saved.sh PROGRAM: a plain run of a saved file ends as its prompt did, on generated sessions.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # tasks.sh PROGRAM: handles of tasks, background tasks, and tasks that never end.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

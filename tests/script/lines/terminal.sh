@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
 # terminal.sh PROGRAM: see terminal.py.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # view.sh PROGRAM: a run is shown as its script's lines. REWRITE=1 replaces the recorded views.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

@@ -1,12 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
+# test etcd (slow, unsanitized): PROGRAM etcd
 # waiting.sh PROGRAM [etcd]: a failure says what is still open, and a timeline what the cluster did by itself.
 set -eu
 cases=$(cd "$(dirname "$0")/newcomer" && pwd)
 target=${2:-}
 if [ -n "$target" ]; then
-    # shellcheck source=tests/server/common.sh
-    . "$(dirname "$0")/../../server/common.sh"
+    # shellcheck source=tests/servers/server/common.sh
+    . "$(dirname "$0")/../../servers/server/common.sh"
     set -- --server etcd --server-binary "$etcd"
 else
     # shellcheck source=tests/helpers.sh

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # commands.sh PROGRAM: commands lose no file, leave no stale result, and hide no stuck run.
 set -eu
 here=$(realpath "$(dirname "$0")")

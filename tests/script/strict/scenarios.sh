@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
 # scenarios.sh PROGRAM: a scenario's own checks can fail, and correct scenarios pass.
 set -eu
 here=$(realpath "$(dirname "$0")")
@@ -94,7 +95,7 @@ ends 0 sweep "$here/cases/ratio.lua" --strict --param max=100
 
 test_case "every call with within has a deadline"
 cp "$here/deadlines.lua" .
-# lock_check and client_check need programs, so tests/lock_check tests their deadlines.
+# lock_check and client_check need programs, so tests/script/lock_check tests their deadlines.
 grep -v '(lock_check,\|(client_check,' "$here/../../../sim/script/api.def" >api.def
 sed -nE 's/^[A-Z_]+\([a-z_]+, "([a-z_:]+)[({][^"]*within=.*/\1/p' api.def >calls
 has c:add_member calls

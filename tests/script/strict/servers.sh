@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # servers.sh PROGRAM: deadlines, configuration files and known bugs on real servers.
 set -eu
-# shellcheck source=tests/server/common.sh
-. "$(dirname "$0")/../../server/common.sh"
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../../servers/server/common.sh"
 cp -r "$here/cases/." .
 
 one_seed() { ends_saying "$@" --server etcd --server-binary "$etcd" --seeds 1; }

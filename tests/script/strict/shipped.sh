@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
 # shipped.sh PROGRAM: the shipped scenarios get no warning, neither when they are read nor when they run.
 set -eu
 root=$(realpath "$(dirname "$0")/../../..")

@@ -1,4 +1,4 @@
--- Removes from etcd's replies what depends on timing. Each rule has its reason here, and tests/comparison/normal.lua
+-- Removes from etcd's replies what depends on timing. Each rule has its reason here, and tests/script/comparison/normal.lua
 -- shows a real difference just outside it.
 
 local normal = {}

@@ -1,0 +1,88 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# test (slow): PROGRAM
+# help_topics.sh PROGRAM: `help` prints a section or a function on a terminal, and bash completes values that work.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/helpers.sh
+. "$root/tests/helpers.sh"
+ln -s "$root/scenarios" .
+
+# shellcheck disable=SC2016 # The inner shell expands it.
+on_terminal() { python3 "$root/tests/script/bindings/terminal.py" 80 sh -c '"$@" 2>&1' sh "$faultline" help "$@"; }
+
+test_case "each section that a message names has the page's own words, and no others"
+python3 - "$faultline" "$root" <<'END' >out || fail "a section differs"
+import re, subprocess, sys
+program, root = sys.argv[1:]
+page = open(f"{root}/scenarios/manual/verdicts.md", encoding="utf-8").read()
+headings = list(re.finditer(r"^(##+) (.*)", page, re.M))
+topics = ["verdicts#" + re.sub(r"[^a-z0-9 _-]", "", heading[2].lower()).replace(" ", "-") for heading in headings]
+output = subprocess.check_output([sys.executable, f"{root}/tests/script/bindings/terminal.py", "100", "sh", "-ec", 'for topic; do "$0" help "$topic"; done', program, *topics])
+printed = re.split(r"^the whole page: .*\n", output.decode(), flags=re.M)[:-1]
+assert len(printed) == len(headings) > 20
+for heading, text in zip(headings, printed):
+    end = next((other.start() for other in headings if other.start() > heading.start() and len(other[1]) <= len(heading[1])), None)
+    source = re.sub(r"^ *(```.*|<!--.*|[-|: ]+)$", "", page[heading.start():end], flags=re.M)
+    assert "".join(text.split()) == "".join(source.split()), heading[2]
+END
+
+test_case "the start of a name is enough, and a wrong name lists the sections"
+command_gives 0 '^#* Nothing was checked' on_terminal 'scenarios/manual/verdicts.md#nothing-was'
+command_gives 2 '^  #nothing-was-checked$' on_terminal 'verdicts#no-such-section'
+
+test_case "a function comes with its options, and without other functions"
+command_gives 0 '^c:isolate(m)$' on_terminal api isolate
+lacks 'c:partition'
+command_gives 0 '^    other_than' on_terminal api 'c:await_leader{}'
+command_gives 0 '^m:restart' on_terminal api m:restart
+lacks '^a:restart'
+command_gives 0 '^m:restart' on_terminal api m:start
+command_gives 2 'help driver-reference#functions' on_terminal api grpc
+command_gives 0 '^m:crash' on_terminal api leader:crash
+command_gives 0 '^options of cluster$' on_terminal api cluster
+command_gives 0 '^    members = ' on_terminal api cluster.members
+command_gives 2 'did you mean isolate?' on_terminal api isolat
+
+test_case "a word lists functions, and sections that help can print"
+gives 0 '^  lease:' help lease
+has '^  faultline help [a-z-]*#[a-z-]*lease'
+sed -n 's/^  faultline help //p' out >sections
+while read -r section; do gives 0 '^#' help "$section"; done <sections
+gives 0 '^  c:partition' help partitions
+gives 0 '^  c:isolate' help isol
+gives 0 '^  m:crash' help kill
+gives 0 'help five-failures#set-up-your-editor$' help editor completion
+gives 0 'lease' help '"lease* OR (' NEAR
+gives 2 'found xyzzy, expected a command, a page, or a word' help xyzzy
+gives 2 'expected a page' help 'no-such-page#lease'
+
+test_case "a section that has moved is still found"
+gives 0 '^#* Nothing was checked' help 'campaigns#nothing-was-checked'
+
+test_case "a pipe gets a section's text, but a page's path and the whole API"
+gives 0 '^#* Nothing was checked' help verdicts#nothing-was-checked
+gives 0 '^[^ ]*/verdicts.md$' help verdicts
+is "a function" "$("$faultline" help api)" "$("$faultline" help api isolate)"
+
+"$faultline" help bash >completion
+# completed WORD…: what bash offers for the last word.
+completed() {
+    bash -c '. ./completion; COMP_WORDS=(faultline "$@"); COMP_CWORD=$#; _faultline; echo "${COMPREPLY[*]}"' bash "$@"
+}
+
+test_case "bash completes values"
+: >nats-driver.lua
+is "a server or a file" 'nats-driver.lua nats' "$(completed fuzz --server na)"
+is "a value after =" zookeeper "$(completed fuzz --server = zoo)"
+is "an example" replicated "$(completed init --example rep)"
+is "the last of a list" crash,power_off "$(completed fuzz --faults crash,power_)"
+is "a page" verdicts "$(completed help verd)"
+is "a function" await_leader "$(completed help api await_lead)"
+is "a path" '' "$(completed run sce)"
+
+test_case "help knows each topic that bash offers"
+for topic in $(completed help ''); do
+    "$faultline" help "$topic" >out || fail "$topic is unknown"
+done
+finish

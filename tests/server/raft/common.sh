@@ -1,9 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-# shellcheck shell=sh
-
-# build_raft COMPILER: puts ./raft, driver.lua, packaging.lua and failures.lua into the current folder.
-# The caller sets $root to the source tree.
-build_raft() {
-    "$1" -O1 -o raft "${root:?}"/tests/server/raft/*.c
-    cp "$root"/tests/server/raft/*.lua .
-}
