@@ -58,11 +58,13 @@ faultline_library(core
         member/image.c
         member/join.c
         member/laggards.c
+        member/leave.c
         member/lessor.c
         member/member.c
         member/membership.c
         member/proposals.c
         member/reads.c
+        member/renewal_streams.c
         member/requests.c
         member/restart.c
         member/restore.c

@@ -103,6 +103,7 @@ static void attempt(struct client *client, struct client_call *call)
         return;
     }
     call->attempts++;
+    call->sent_endpoint = connection->endpoint;
     become(client, call, CLIENT_CALL_SENT, connection->number);
     call->item.id_min = client_item_request(client, &call->item);
     call->request.message->request.id = call->item.id_min;
@@ -167,6 +168,12 @@ uint64_t client_call_begin(struct client *client, uint32_t endpoint, const struc
 {
     struct client_call *call = begin(client, endpoint, request);
     uint64_t number = call->number;
+    uint64_t bytes_max = client->config.send_bytes_max;
+    if (bytes_max != 0 && wire_encoded_size(call->request.message) > bytes_max) {
+        finish_locally(client, call, BASE_REQUEST_TOO_LARGE);
+        return number;
+    }
+
     if (endpoint != CLIENT_ANY) {
         client_connection_hurry(client, endpoint);
     }
@@ -192,6 +199,11 @@ void client_call_answered(struct client *client, struct client_call *call,
     }
     if (response->status == BASE_OK) {
         finish(client, call, response, false);
+        return;
+    }
+    if (response->status == BASE_NOT_SENT) { /* gRPC's transparent retry, which is safe for every call. */
+        call->attempts--;
+        attempt(client, call);
         return;
     }
     if (client_has_effect(request_of(call)) && client_is_outcome_unknown(response->status)) {

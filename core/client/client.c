@@ -23,6 +23,7 @@ static void enter(struct client *client, uint64_t now_ns)
  * it is, and the host calls once for nothing rather than being told each time. */
 static void leave(struct client *client)
 {
+    client_connections_settle(client);
     uint64_t due_ns = client->timer_count == 0 ? CLIENT_NEVER : client->timers[0]->due_ns;
     if (due_ns < client->set_ns) {
         client->set_ns = due_ns;
@@ -72,7 +73,7 @@ void client_free(struct client *client)
     base_free(&allocator, client->timers, client->timer_capacity * sizeof *client->timers);
     base_free(&allocator, client->items, client->item_capacity * sizeof *client->items);
     base_free(&allocator, client->free_slots, client->item_capacity * sizeof *client->free_slots);
-    base_free(&allocator, client->connections, client->config.endpoint_count * sizeof *client->connections);
+    client_connections_release(client);
     base_free(&allocator, client, sizeof *client);
 }
 
@@ -130,6 +131,11 @@ void client_set_endpoints(struct client *client, uint64_t now_ns, const bool *is
 
 bool client_endpoint_is_free(const struct client *client, uint32_t endpoint)
 {
+    for (const struct client_connection *old = client->draining; old; old = old->next_draining) {
+        if (old->endpoint == endpoint) {
+            return false;
+        }
+    }
     return client->connections[endpoint].state == CLIENT_RETIRED;
 }
 
@@ -166,6 +172,11 @@ bool client_watch_has_begun(const struct client *client, uint64_t watch)
 bool client_is_connected(const struct client *client, uint32_t endpoint)
 {
     return client->connections[endpoint].state == CLIENT_READY;
+}
+
+bool client_is_current(const struct client *client, uint32_t endpoint, uint64_t connection)
+{
+    return client->connections[endpoint].number == connection;
 }
 
 uint64_t client_silence_ns(const struct client *client)
@@ -289,7 +300,12 @@ static void received(struct client *client, struct client_connection *connection
     if (message->kind == WIRE_WELCOME) {
         client_connection_welcomed(client, connection);
     } else if (message->kind == WIRE_GOODBYE) {
-        client_connection_lost(client, connection, false);
+        client_connection_drain(client, connection);
+    } else if (message->kind == WIRE_REFUSAL && message->refusal.status == BASE_STOPPED) {
+        client_connection_lost(client, connection, true);
+    } else if (message->kind == WIRE_REFUSAL) { /* As grpc-go does after GOAWAY with "too_many_pings". */
+        client->config.keepalive_every_ns =
+            client_after(client->config.keepalive_every_ns, client->config.keepalive_every_ns);
     } else if (connection->state == CLIENT_READY) {
         client_connection_heard(client, connection);
         if (message->kind == WIRE_RESPONSE) {
@@ -301,19 +317,11 @@ static void received(struct client *client, struct client_connection *connection
     }
 }
 
-/* The endpoint's connection, if `number` is its present one. */
-static struct client_connection *find(struct client *client, uint32_t endpoint, uint64_t number)
-{
-    assert(endpoint < client->config.endpoint_count);
-    struct client_connection *connection = &client->connections[endpoint];
-    return number != 0 && connection->number == number ? connection : NULL;
-}
-
 void client_receive(struct client *client, uint64_t now_ns, uint32_t endpoint, uint64_t connection,
                     const struct wire_message *message)
 {
     enter(client, now_ns);
-    struct client_connection *found = find(client, endpoint, connection);
+    struct client_connection *found = client_connection_find(client, endpoint, connection);
     if (found) {
         received(client, found, message);
     }
@@ -323,7 +331,7 @@ void client_receive(struct client *client, uint64_t now_ns, uint32_t endpoint, u
 void client_reset(struct client *client, uint64_t now_ns, uint32_t endpoint, uint64_t connection)
 {
     enter(client, now_ns);
-    struct client_connection *found = find(client, endpoint, connection);
+    struct client_connection *found = client_connection_find(client, endpoint, connection);
     if (found) {
         client_connection_lost(client, found, false);
     }

@@ -48,6 +48,7 @@ struct client_config {
     uint64_t backoff_ns;           /* Between rounds of retries; 0 is 25 ms ± 10 %. */
     uint64_t redial_ns;            /* After the first attempt to connect; 0 is 1 s. It grows by 60 % */
     uint64_t redial_max_ns;        /* each time, up to this; 0 is 120 s. */
+    uint64_t send_bytes_max;       /* A larger request ends as REQUEST_TOO_LARGE, unsent; 0: no limit. */
     bool keepalive_idle;           /* Pings also where nothing is under way. */
     bool renews_in_turn;           /* Leases over all endpoints in turn, not over one stream. */
     bool retry_disabled;           /* Every error reaches the caller. */
@@ -85,6 +86,8 @@ uint64_t client_call_of(const struct client *client, uint64_t request_id);
 
 /* Has the member at that endpoint taken up the connection, as far as the client knows? */
 bool client_is_connected(const struct client *client, uint32_t endpoint);
+/* Whether this is the connection that the client uses for new requests to that endpoint. */
+bool client_is_current(const struct client *client, uint32_t endpoint, uint64_t connection);
 /* So long a connection may be silent before it is given up; 0: for ever. */
 uint64_t client_silence_ns(const struct client *client);
 /* The longest pause between two tries to connect. */

@@ -62,12 +62,12 @@ static void ping(struct client *client, struct client_connection *connection)
     send_kind(client, connection, WIRE_PING);
 }
 
-void client_connection_send(struct client *client, const struct client_connection *connection,
+void client_connection_send(struct client *client, struct client_connection *connection,
                             const struct wire_message *message)
 {
     send(client, connection, message);
     if (connection->is_dormant) {
-        ping(client, &client->connections[connection->endpoint]); /* It may have died while nobody looked. */
+        ping(client, connection); /* It may have died while nobody looked. */
     }
 }
 
@@ -122,6 +122,22 @@ static bool is_used(const struct client *client, const struct client_connection 
            client_watchers_use(client, connection->number);
 }
 
+static bool is_draining(const struct client *client, const struct client_connection *connection)
+{
+    return connection != &client->connections[connection->endpoint];
+}
+
+static void free_draining(struct client *client, struct client_connection *connection)
+{
+    struct client_connection **link = &client->draining;
+    while (*link != connection) {
+        link = &(*link)->next_draining;
+    }
+    *link = connection->next_draining;
+    base_free(&client->allocator, connection, sizeof *connection);
+}
+
+/* Frees a draining connection. */
 static void close(struct client *client, struct client_connection *connection,
                   enum client_connection_state state)
 {
@@ -133,10 +149,40 @@ static void close(struct client *client, struct client_connection *connection,
     connection->failures = 0;
     client_timer_set(client, &connection->item, CLIENT_NEVER);
     check(connection);
+    if (is_draining(client, connection)) {
+        free_draining(client, connection);
+    }
+}
+
+void client_connections_release(struct client *client)
+{
+    while (client->draining) {
+        free_draining(client, client->draining);
+    }
+    base_free(&client->allocator, client->connections,
+              client->config.endpoint_count * sizeof *client->connections);
+}
+
+struct client_connection *client_connection_find(const struct client *client, uint32_t endpoint,
+                                                 uint64_t number)
+{
+    assert(endpoint < client->config.endpoint_count);
+    if (number != 0 && client->connections[endpoint].number == number) {
+        return &client->connections[endpoint];
+    }
+
+    struct client_connection *connection = client->draining;
+    while (connection && connection->number != number) {
+        connection = connection->next_draining;
+    }
+    return connection;
 }
 
 void client_connections_close(struct client *client)
 {
+    while (client->draining) {
+        close(client, client->draining, CLIENT_RETIRED);
+    }
     for (uint32_t i = 0; i < client->config.endpoint_count; i++) {
         struct client_connection *connection = &client->connections[i];
         bool is_retired = connection->state == CLIENT_RETIRED || connection->is_leaving;
@@ -175,6 +221,45 @@ void client_connection_settle(struct client *client, struct client_connection *c
 {
     if (connection->is_leaving && !is_used(client, connection)) {
         close(client, connection, CLIENT_RETIRED);
+    }
+}
+
+void client_connections_settle(struct client *client)
+{
+    struct client_connection *next = NULL;
+    for (struct client_connection *connection = client->draining; connection; connection = next) {
+        next = connection->next_draining;
+        client_connection_settle(client, connection);
+    }
+}
+
+/* grpc-go keeps the open streams of a connection after GOAWAY, and connects again for new ones. */
+void client_connection_drain(struct client *client, struct client_connection *connection)
+{
+    if (connection->state != CLIENT_READY) {
+        client_connection_lost(client, connection, true);
+        return;
+    }
+    if (is_draining(client, connection)) {
+        return;
+    }
+
+    struct client_connection *moved = base_alloc(&client->allocator, sizeof *moved);
+    *moved = *connection;
+    moved->is_leaving = true;
+    moved->next_draining = client->draining;
+    client->draining = moved;
+    if (moved->item.place != 0) {
+        client->timers[moved->item.place - 1] = &moved->item;
+    }
+
+    bool is_retired = connection->is_leaving;
+    *connection = (struct client_connection){.item.kind = CLIENT_CONNECTION,
+                                             .state = CLIENT_RETIRED,
+                                             .endpoint = moved->endpoint};
+    client_connection_settle(client, moved);
+    if (!is_retired) {
+        dial(client, connection);
     }
 }
 
@@ -274,7 +359,10 @@ static void keepalive(struct client *client, struct client_connection *connectio
     uint64_t ping_ns = client_after(connection->heard_ns, client->config.keepalive_every_ns);
     if (connection->is_pinged && client->now_ns >= connection->attempt_end_ns) {
         client_connection_lost(client, connection, true);
-    } else if (!connection->is_pinged && client->now_ns < ping_ns) {
+        return;
+    }
+
+    if (!connection->is_pinged && client->now_ns < ping_ns) {
         client_timer_set(client, &connection->item, ping_ns);
     } else if (!client->config.keepalive_idle && !is_used(client, connection)) {
         connection->is_pinged = false;

@@ -77,7 +77,7 @@ static void rest_renewed(struct client *client, struct client_keeper *keeper, ui
 static struct client_connection *stream(struct client *client)
 {
     if (client->lease_connection != 0) {
-        return &client->connections[client->lease_endpoint];
+        return client_connection_find(client, client->lease_endpoint, client->lease_connection);
     }
     if (client->is_lease_stream_aimed) {
         client->is_lease_stream_aimed = false;

@@ -40,12 +40,16 @@ struct client_item {
  *
  * RETIRED: no endpoint of this client any more. It is left at once, or, from READY, when
  * what is under way has ended (is_leaving).
+ *
+ * After a member's GOODBYE, a READY connection drains: it moves to the list `draining`, and leaves when its calls and
+ * streams have ended. The endpoint dials again at once.
  */
 enum client_connection_state { CLIENT_IDLE, CLIENT_DIALING, CLIENT_BACKOFF, CLIENT_READY, CLIENT_RETIRED };
 
 /* To one endpoint. */
 struct client_connection {
     struct client_item item;
+    struct client_connection *next_draining;
     enum client_connection_state state;
     uint32_t endpoint;
     uint32_t failures; /* Attempts in a row that did not lead to READY. */
@@ -79,6 +83,7 @@ struct client_call {
     uint64_t retry_ns;   /* RESTING: when it goes on. */
     uint64_t connection; /* SENT: over this one. */
     uint32_t endpoint;   /* The only one it may use, or CLIENT_ANY. */
+    uint32_t sent_endpoint; /* SENT: of that connection. */
     uint32_t attempts;   /* Times it was sent. */
     enum client_call_state state;
     bool is_unknown; /* An attempt that was sent may yet take effect. */
@@ -134,6 +139,13 @@ struct client_watcher {
     struct client_fragment **fragments_end;
 };
 
+/* The watches of a client share a stream, and so a member. */
+struct client_watch_stream {
+    uint64_t connection; /* 0: the next watch chooses one. */
+    uint32_t endpoint;
+    uint32_t watcher_count;
+};
+
 /* What a lock does next, or waits for. Leaves by client_host.locked. */
 enum client_lock_state {
     CLIENT_LOCK_QUEUE,
@@ -180,6 +192,7 @@ struct client {
     uint64_t set_ns; /* What host.set_due was last told and has not happened. */
 
     struct client_connection *connections; /* One an endpoint. */
+    struct client_connection *draining;    /* Owned. */
     uint64_t connection_count;             /* Numbers given so far. */
     uint32_t endpoint_count;               /* Those in use; config has all there ever were. */
     uint32_t idle_count;
@@ -216,6 +229,7 @@ struct client {
     bool is_lease_stream_aimed; /* At lease_endpoint, until it is opened. */
     struct client_index watchers;
     uint32_t waiting_watchers;
+    struct client_watch_stream watch_streams[2]; /* By whether their watches require a leader. */
     struct client_index locks;
     uint64_t lock_count;  /* Numbers given so far, */
     uint64_t watch_count; /* and to watches of locks: each is another one. */
@@ -257,6 +271,10 @@ void client_index_release(struct client *client, struct client_index *index);
 /* A connection is needed: dial where nothing is under way. */
 void client_connections_open(struct client *client);
 void client_connections_close(struct client *client);
+void client_connections_release(struct client *client);
+/* The endpoint's present connection or a draining one, by its number; NULL if it has ended. */
+struct client_connection *client_connection_find(const struct client *client, uint32_t endpoint,
+                                                 uint64_t number);
 /* The first ready connection from the endpoint `*turn` on, which moves behind it. When
  * there is none, they are being opened, and NULL. */
 struct client_connection *client_connection_next(struct client *client, uint32_t *turn);
@@ -267,14 +285,18 @@ void client_connection_hurry(struct client *client, uint32_t endpoint);
 /* Use an endpoint, a new one or again; or do so no more: what is under way there ends. */
 void client_connection_use(struct client *client, uint32_t endpoint);
 void client_connection_retire(struct client *client, uint32_t endpoint);
-/* A retired connection that nobody uses any more is closed. */
+/* A retired or draining connection that nobody uses any more is closed. The latter is also freed. */
 void client_connection_settle(struct client *client, struct client_connection *connection);
-void client_connection_send(struct client *client, const struct client_connection *connection,
+void client_connection_send(struct client *client, struct client_connection *connection,
                             const struct wire_message *message);
 void client_connection_welcomed(struct client *client, struct client_connection *connection);
+/* The member has said GOODBYE. */
+void client_connection_drain(struct client *client, struct client_connection *connection);
 void client_connection_heard(struct client *client, struct client_connection *connection);
 /* The connection is no more; `says_goodbye` when the other end may not know. */
 void client_connection_lost(struct client *client, struct client_connection *connection, bool says_goodbye);
+/* Settles the draining connections, whose last call or stream may have ended by a timer or a cancellation. */
+void client_connections_settle(struct client *client);
 void client_connection_due(struct client *client, struct client_connection *connection);
 
 /* retry.c: etcd's table (clientv3/retry.go). */

@@ -3,12 +3,10 @@
 
 #include "core/client/state.h"
 
-static uint32_t endpoint_of_call(const struct client *client, const struct client_call *call)
+static uint32_t endpoint_of_call(const struct client_call *call)
 {
-    for (uint32_t slot = 0; call->state == CLIENT_CALL_SENT && slot < client->config.endpoint_count; slot++) {
-        if (client->connections[slot].number == call->connection) {
-            return slot;
-        }
+    if (call->state == CLIENT_CALL_SENT) {
+        return call->sent_endpoint;
     }
     return CLIENT_NO_ENDPOINT;
 }
@@ -26,7 +24,7 @@ void client_visit_waits(const struct client *client,
 {
     for (const struct client_call *call = client->oldest; call; call = call->newer) {
         visit(context, &(struct client_wait){.kind = CLIENT_WAIT_REQUEST,
-                                             .endpoint = endpoint_of_call(client, call),
+                                             .endpoint = endpoint_of_call(call),
                                              .request = &call->request.message->request});
     }
 

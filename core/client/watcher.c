@@ -30,6 +30,29 @@ static void drop_fragments(struct client *client, struct client_watcher *watcher
     watcher->fragment_events = 0;
 }
 
+static struct client_watch_stream *stream_of(struct client *client, const struct client_watcher *watcher)
+{
+    return &client->watch_streams[watcher->create.message->request.require_leader];
+}
+
+/* A stream ends with its last watch. */
+static void leave_stream(struct client *client, const struct client_watcher *watcher)
+{
+    struct client_watch_stream *stream = stream_of(client, watcher);
+    if (watcher->connection != 0 && watcher->connection == stream->connection && --stream->watcher_count == 0) {
+        stream->connection = 0;
+    }
+}
+
+/* The stream has failed, so its watches choose another member. */
+static void break_stream(struct client *client, const struct client_watcher *watcher)
+{
+    struct client_watch_stream *stream = stream_of(client, watcher);
+    if (watcher->connection == stream->connection) {
+        *stream = (struct client_watch_stream){0};
+    }
+}
+
 static void become(struct client *client, struct client_watcher *watcher, enum client_watcher_state state,
                    uint64_t connection)
 {
@@ -61,6 +84,7 @@ static void tell(struct client *client, uint64_t watch, const struct wire_watch 
 static void drop(struct client *client, struct client_watcher *watcher)
 {
     client->waiting_watchers -= watcher->state == CLIENT_WATCH_WAITING;
+    leave_stream(client, watcher);
     (void)client_index_remove(&client->watchers, watcher->watch);
     client_item_leave(client, &watcher->item);
     free_watcher(client, watcher);
@@ -78,10 +102,28 @@ static void end(struct client *client, struct client_watcher *watcher, enum base
     tell(client, last.watch, &last);
 }
 
-/* Create it over the next ready connection, or let it wait for one. */
+/* The connection of the watcher's stream, or the next ready one for a new stream. NULL if there is none. */
+static struct client_connection *join_stream(struct client *client, const struct client_watcher *watcher)
+{
+    struct client_watch_stream *stream = stream_of(client, watcher);
+    struct client_connection *connection =
+        client_connection_find(client, stream->endpoint, stream->connection);
+    if (!connection) {
+        *stream = (struct client_watch_stream){0};
+        connection = client_connection_pick(client, CLIENT_ANY);
+    }
+    if (connection) {
+        stream->connection = connection->number;
+        stream->endpoint = connection->endpoint;
+        stream->watcher_count++;
+    }
+    return connection;
+}
+
+/* Create it, or let it wait for a ready connection. */
 static void attempt(struct client *client, struct client_watcher *watcher)
 {
-    struct client_connection *connection = client_connection_pick(client, CLIENT_ANY);
+    struct client_connection *connection = join_stream(client, watcher);
     if (!connection) {
         become(client, watcher, CLIENT_WATCH_WAITING, 0);
         check(watcher);
@@ -102,6 +144,7 @@ static void back_off(struct client *client, struct client_watcher *watcher)
 {
     uint64_t delay = watcher->backoff_ns == 0 ? BACKOFF_MIN_NS : watcher->backoff_ns;
     uint64_t longer = delay + delay / 4;
+    break_stream(client, watcher);
     watcher->backoff_ns = longer < BACKOFF_MAX_NS ? longer : BACKOFF_MAX_NS;
     become(client, watcher, CLIENT_WATCH_RESTING, 0);
     client_timer_set(client, &watcher->item, client_after(client->now_ns, delay));
@@ -133,7 +176,8 @@ static void say(struct client *client, struct client_watcher *watcher, enum wire
     message.request.kind = kind;
     message.request.watch = watcher->watch;
     message.request.id = client_item_request(client, &watcher->item);
-    client_connection_send(client, &client->connections[watcher->endpoint], &message);
+    client_connection_send(client, client_connection_find(client, watcher->endpoint, watcher->connection),
+                           &message);
 }
 
 void client_watcher_cancel(struct client *client, uint64_t watch)

@@ -9,12 +9,14 @@
 #include "core/member/comparison.h"
 #include "core/member/contacts.h"
 #include "core/member/greeting.h"
+#include "core/member/leave.h"
 #include "core/member/lessor.h"
 #include "core/member/member.h"
 #include "core/member/reads.h"
 #include "core/member/requests.h"
 #include "core/member/self.h"
 #include "core/member/snapshots.h"
+#include "core/raft/quorum.h"
 
 #include <assert.h>
 
@@ -37,6 +39,9 @@ void member_hellos_answer(struct member *member)
 
 static void hello(struct member *member, uint64_t connection)
 {
+    if (!member_leave_admit(member, connection)) {
+        return;
+    }
     if (member->is_published) {
         welcome(member, connection);
         return;
@@ -177,8 +182,21 @@ static void receive_peer(struct member *member, uint64_t connection, const struc
     }
 }
 
-/* Are we one of two voters, and the other is still to begin? Without it nobody can confirm a thing, and
- * without us nobody takes it out again. */
+static bool has_unapplied_change(const struct member *member)
+{
+    struct raft_entry entry;
+    for (raft_index index = member->apply.applied + 1; raft_entry_at(member->raft, index, &entry) == RAFT_OK;
+         index++) {
+        if (entry.type != RAFT_ENTRY_NORMAL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether this member is one of two voters, and can answer a joiner without a confirmation, which the joiner might have
+ * to give. That is so if the other is still to begin. It is also so if every change needs this member, and its log has
+ * none that is pending, since its list is then the newest. */
 static bool is_second_needed(const struct member *member)
 {
     const struct wire_member *self = member_cluster_find(&member->cluster, member->id);
@@ -192,7 +210,11 @@ static bool is_second_needed(const struct member *member)
         voters += !peer->is_learner;
         unnamed += !peer->is_learner && peer->name.size == 0;
     }
-    return voters == 2 && unnamed > 0;
+    if (voters != 2) {
+        return false;
+    }
+    bool needs_both = raft_quorum_needed(member->config.quorums.commit, voters) == voters;
+    return unnamed > 0 || (needs_both && !has_unapplied_change(member));
 }
 
 /* A founder's log ends in term 1 until its cluster has had a leader. */

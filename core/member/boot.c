@@ -233,7 +233,6 @@ void member_boot_done(struct member *member)
     member->proposals.first = (member->id & UINT64_C(0xffff)) << 48 | (random & UINT64_C(0xffffffffff)) << 8;
     /* Answers to an earlier life of ours may still be under way: no number comes twice. */
     member->reads.number = random >> 1;
-    member->lessor.forward_number = random >> 1;
     member->changes.asked_number = random >> 1;
     struct raft_status_report report;
     raft_get_status(member->raft, &report);

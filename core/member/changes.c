@@ -126,7 +126,7 @@ void member_change_request(struct member *member, uint64_t connection, const str
         .connection = connection,
         .request_id = request->id,
         .began_ns = member->now_ns,
-        .deadline_ns = member->now_ns + member_request_timeout(member),
+        .deadline_ns = member->now_ns + member_change_timeout(member),
         .request = wire_flatten(&message, base_alloc(member->allocator, size)),
         .request_bytes = size,
     };

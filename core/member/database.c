@@ -35,7 +35,8 @@ void member_database_replaced(struct member *member)
         member_database_grow(member); /* Read back from our own disk. */
         return;
     }
-    member->database.bytes = needed_bytes(member);
+    member->database.bytes = member->database.received_bytes; /* etcd copies the leader's file. */
+    member_database_grow(member);
 }
 
 bool member_database_has_room(const struct member *member, uint64_t cost)
@@ -46,7 +47,7 @@ bool member_database_has_room(const struct member *member, uint64_t cost)
 
 /* --- its file: how large it is stands in it, and so much room is held for it --- */
 
-enum { TOKEN_CREATED = 1, TOKEN_ALLOCATED, TOKEN_WRITTEN, TOKEN_COMMITTED, TOKEN_NAMED };
+enum { TOKEN_CREATED = 1, TOKEN_ALLOCATED, TOKEN_WRITTEN, TOKEN_COMMITTED, TOKEN_NAMED, TOKEN_PAGES };
 
 /* The file holds its size, the last applied entry, and a checksum. Up to release 0.11.0, it held only the size. */
 enum { INDEX_OFFSET = 8, TERM_OFFSET = 16, CHECKSUM_OFFSET = 24, RECORD_BYTES = 28 };
@@ -117,13 +118,15 @@ void member_database_done(struct member *member, uint64_t token, enum disk_statu
     static const char *const doings[] = {
         [TOKEN_CREATED] = "db: create: found ",       [TOKEN_ALLOCATED] = "db: allocate: found ",
         [TOKEN_WRITTEN] = "db: write: found ",        [TOKEN_COMMITTED] = "db: sync: found ",
-        [TOKEN_NAMED] = "db: sync directory: found ",
+        [TOKEN_NAMED] = "db: sync directory: found ", [TOKEN_PAGES] = "db: sync: found ",
     };
     if (status != DISK_OK) {
         struct wal_text text = {0};
         wal_text_put(&text, doings[token]);
         wal_text_put(&text, status == DISK_FULL ? "the disk is full" : "an error of the disk");
         member_stop(member, MEMBER_END_DISK, text.bytes);
+    } else if (token == TOKEN_PAGES) { /* bbolt syncs its pages, and then its meta page. */
+        member->disk->sync(member->disk->context, TOKEN_COMMITTED, member->database.file);
     } else if (token == TOKEN_COMMITTED) {
         member->database.is_committing = false;
         member_apply_wake(member);
@@ -135,13 +138,10 @@ bool member_database_is_committing(const struct member *member)
     return member->database.is_committing;
 }
 
-void member_database_due(struct member *member)
+static void commit(struct member *member)
 {
     struct member_database *database = &member->database;
     const struct disk *disk = member->disk;
-    if (member_database_due_ns(member) > member->now_ns) {
-        return;
-    }
     database->commit_ns = 0;
     database->is_committing = true;
     uint8_t bytes[RECORD_BYTES];
@@ -149,7 +149,21 @@ void member_database_due(struct member *member)
     disk->allocate(disk->context, TOKEN_ALLOCATED, database->file, database->bytes);
     disk->write(disk->context, TOKEN_WRITTEN, database->file, 0,
                 (struct base_bytes){.data = bytes, .size = sizeof bytes}, NULL, 0);
-    disk->sync(disk->context, TOKEN_COMMITTED, database->file);
+    disk->sync(disk->context, TOKEN_PAGES, database->file);
+}
+
+void member_database_due(struct member *member)
+{
+    if (member_database_due_ns(member) <= member->now_ns) {
+        commit(member);
+    }
+}
+
+void member_database_close(struct member *member)
+{
+    if (member->database.commit_ns != 0) {
+        commit(member);
+    }
 }
 
 uint64_t member_database_due_ns(const struct member *member)

@@ -15,10 +15,12 @@ raft_index member_database_applied(const struct member *member);
 void member_database_done(struct member *member, uint64_t token, enum disk_status status);
 bool member_database_is_committing(const struct member *member);
 void member_database_due(struct member *member);
+/* Commits what is pending, before a graceful stop. */
+void member_database_close(struct member *member);
 uint64_t member_database_due_ns(const struct member *member);
 /* Something was applied: does the file have to grow? */
 void member_database_grow(struct member *member);
-/* Another state has come in place of ours, with a file as large as need be. */
+/* Another state has come in place of ours, in a file as large as the leader's. */
 void member_database_replaced(struct member *member);
 /* Would the file still be below the quota, with so much more in it? */
 bool member_database_has_room(const struct member *member, uint64_t cost);

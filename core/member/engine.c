@@ -57,7 +57,6 @@ void member_engine_begin(struct member *member)
     uint64_t random = member->host->random(member->host->context);
     member->proposals.first = (member->id & UINT64_C(0xffff)) << 48 | (random & UINT64_C(0xffffffffff)) << 8;
     member->reads.number = random >> 1;
-    member->lessor.forward_number = random >> 1;
     member->changes.asked_number = random >> 1;
     member->greeting.is_over = true;
     member->is_published =

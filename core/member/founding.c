@@ -17,7 +17,7 @@
 
 #include <assert.h>
 
-enum { PROBED_IN_TURN_MAX = 5 }; /* Members. */
+enum { PROBED_IN_TURN_MAX = 7 }; /* Members: the most that etcd recommends. */
 
 /* The payload of the entry that brings a founding member in. Every member writes
  * the same ones: nothing of ourselves is in them, and nobody has a name before it

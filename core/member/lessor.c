@@ -6,7 +6,9 @@
  *
  *   call ──▶ leader here? ── yes ──▶ confirm ──▶ renew ──▶ answer
  *     ▲          └── no ──▶ forward to the leader ──▶ its answer
- *     └──── again after a pause: not primary (any more), no leader, no answer
+ *     └──── again after a pause: not primary (any more), no leader, a reset
+ *
+ * A forwarded call waits for its answer until it times out, even if another member leads by then (etcd: LeaseRenew).
  *
  * Between "confirm" and "renew", a renewal of a checkpointed lease waits for a checkpoint of 0 (§3.6).
  */
@@ -18,6 +20,7 @@
 #include "core/member/contacts.h"
 #include "core/member/proposals.h"
 #include "core/member/reads.h"
+#include "core/member/renewal_streams.h"
 #include "core/member/self.h"
 
 #include <assert.h>
@@ -39,12 +42,15 @@ static struct member_forward *put_aside(struct member *member, uint64_t connecti
                                  lessor->forward_count, sizeof *lessor->forwards);
     struct member_forward *forward = &lessor->forwards[lessor->forward_count++];
     *forward = (struct member_forward){
-        .number = ++lessor->forward_number,
         .connection = connection,
         .request_id = request->id,
         .deadline_ns = deadline_ns,
         .retry_ns = member->now_ns + MEMBER_RENEW_RETRY_NS,
-        .request = {.kind = request->kind, .lease = request->lease, .keys = request->keys},
+        .request = {.kind = request->kind,
+                    .require_leader = request->require_leader,
+                    .keys = request->keys,
+                    .is_streamed = request->is_streamed,
+                    .lease = request->lease},
     };
     return forward;
 }
@@ -213,19 +219,31 @@ static void serve_call(struct member *member, const struct call *call, bool may_
     }
 }
 
-/* Serve a call here if we lead, else pass it on. */
+/* Pass a call on to the leader. */
 static void attempt(struct member *member, struct member_forward *forward)
 {
-    forward->to = RAFT_NONE;
-    if (member->leader == RAFT_NONE) {
-        forward->retry_ns = forward->deadline_ns; /* A new leader wakes it. */
+    if (forward->request.is_streamed) {
+        forward->blocks_stream = true;
+        member_stream_block(member, forward->connection);
+    }
+    if (member->leader == RAFT_NONE) { /* etcd's waitLeader looks once in each election timeout. */
+        forward->retry_ns = member->now_ns + member->config.election_ticks * member->config.tick_ns;
         return;
     }
+    forward->number = ++member->boot.call;
     forward->to = member->leader;
-    forward->retry_ns = member->now_ns + MEMBER_READ_RETRY_NS;
+    forward->retry_ns = HOST_NEVER;
     struct wire_message out = {.kind = WIRE_LEASE_FORWARD, .request = forward->request};
     out.request.id = forward->number;
+    out.request.require_leader = false;
+    out.request.is_streamed = false;
     member_send(member, forward->to, &out);
+}
+
+static void attempt_later(const struct member *member, struct member_forward *forward)
+{
+    forward->to = RAFT_NONE;
+    forward->retry_ns = member->now_ns + MEMBER_RENEW_RETRY_NS;
 }
 
 static enum member_read_kind read_kind(const struct wire_request *request)
@@ -245,13 +263,40 @@ static void serve_here(struct member *member, uint64_t connection, const struct 
     }
 }
 
-void member_lease_request(struct member *member, uint64_t connection, const struct wire_request *request)
+/* Returns whether the call is being forwarded. */
+static bool begin_call(struct member *member, uint64_t connection, const struct wire_request *request)
 {
     uint64_t deadline_ns = member->now_ns + member_request_timeout(member);
     if (member_is_leader(member)) {
         serve_here(member, connection, request, deadline_ns);
-    } else {
-        attempt(member, put_aside(member, connection, request, deadline_ns));
+        return false;
+    }
+    attempt(member, put_aside(member, connection, request, deadline_ns));
+    return true;
+}
+
+void member_lease_request(struct member *member, uint64_t connection, const struct wire_request *request)
+{
+    if (!request->is_streamed || !member_stream_holds(member, connection, request)) {
+        (void)begin_call(member, connection, request);
+    }
+}
+
+/* The call is no longer forwarded, so the renewals behind it have their turn. */
+static void resume_stream(struct member *member, const struct member_forward *ended)
+{
+    struct wire_request next;
+    bool is_blocked = !ended->blocks_stream;
+    while (!is_blocked && member_stream_take(member, ended->connection, &next)) {
+        is_blocked = begin_call(member, ended->connection, &next);
+    }
+}
+
+static void fail_stream(struct member *member, const struct member_forward *failed)
+{
+    struct wire_request next;
+    while (failed->blocks_stream && member_stream_take(member, failed->connection, &next)) {
+        member_respond(member, failed->connection, next.id, BASE_UNAVAILABLE, NULL);
     }
 }
 
@@ -313,27 +358,46 @@ void member_lease_answered(struct member *member, const struct wire_response *re
     struct member_lessor *lessor = &member->lessor;
     for (uint32_t slot = 0; slot < lessor->forward_count; slot++) {
         struct member_forward *forward = &lessor->forwards[slot];
-        if (forward->number != response->id) {
+        if (forward->to == RAFT_NONE || forward->number != response->id) {
             continue;
         }
         if (response->status == BASE_NOT_PRIMARY || response->status == BASE_UNAVAILABLE) {
-            forward->retry_ns = member->now_ns + MEMBER_RENEW_RETRY_NS;
+            attempt_later(member, forward);
             return;
         }
         struct wire_response out = *response;
-        uint64_t connection = forward->connection;
-        uint64_t request_id = forward->request_id;
+        const struct member_forward answered = *forward;
         take_out(lessor, slot);
-        member_respond(member, connection, request_id, response->status, &out);
+        member_respond(member, answered.connection, answered.request_id, response->status, &out);
+        resume_stream(member, &answered);
         return;
+    }
+}
+
+void member_lease_unanswered(struct member *member, uint64_t number)
+{
+    for (uint32_t slot = 0; slot < member->lessor.forward_count; slot++) {
+        struct member_forward *forward = &member->lessor.forwards[slot];
+        if (forward->to != RAFT_NONE && forward->number == number) {
+            attempt_later(member, forward);
+        }
+    }
+}
+
+void member_lessor_unreachable(struct member *member, raft_id peer)
+{
+    for (uint32_t slot = 0; slot < member->lessor.forward_count; slot++) {
+        if (member->lessor.forwards[slot].to == peer) {
+            attempt_later(member, &member->lessor.forwards[slot]);
+        }
     }
 }
 
 /* A renewal waits as long as its stream would stand (etcd: monitorLeader). */
 static uint64_t end_of(const struct member *member, const struct member_forward *forward)
 {
-    uint64_t stream_ns =
-        forward->request.kind == WIRE_LEASE_KEEPALIVE ? member_streams_end_ns(member) : HOST_NEVER;
+    bool needs_leader = forward->request.is_streamed || forward->request.require_leader;
+    uint64_t stream_ns = needs_leader ? member_streams_end_ns(member) : HOST_NEVER;
     return stream_ns < forward->deadline_ns ? stream_ns : forward->deadline_ns;
 }
 
@@ -361,6 +425,7 @@ static void retry_calls(struct member *member)
             if (!forward.is_from_peer) {
                 member_respond(member, forward.connection, forward.request_id, status, NULL);
             }
+            fail_stream(member, &forward);
         } else if (forward.retry_ns > member->now_ns) {
             slot++;
         } else if (is_checkpoint_in_flight(member, &forward)) {
@@ -373,6 +438,7 @@ static void retry_calls(struct member *member)
         } else if (member_is_leader(member)) {
             take_out(lessor, slot);
             serve_here(member, forward.connection, &forward.request, forward.deadline_ns);
+            resume_stream(member, &forward);
         } else {
             attempt(member, &lessor->forwards[slot]);
             slot++;
@@ -383,7 +449,9 @@ static void retry_calls(struct member *member)
 void member_lessor_leader_changed(struct member *member)
 {
     for (uint32_t slot = 0; slot < member->lessor.forward_count; slot++) {
-        member->lessor.forwards[slot].retry_ns = member->now_ns;
+        if (member->lessor.forwards[slot].awaits_checkpoint) {
+            member->lessor.forwards[slot].retry_ns = member->now_ns;
+        }
     }
 }
 
@@ -473,6 +541,7 @@ uint64_t member_lessor_due_ns(const struct member *member)
 void member_lessor_release(struct member *member)
 {
     struct member_lessor *lessor = &member->lessor;
+    member_streams_release(member);
     base_free(member->allocator, lessor->forwards, lessor->forward_capacity * sizeof *lessor->forwards);
     base_free(member->allocator, lessor->expired,
               lessor->expired ? MEMBER_EXPIRED_QUEUE * sizeof *lessor->expired : 0);

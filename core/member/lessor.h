@@ -12,8 +12,11 @@ void member_lease_answered(struct member *member, const struct wire_response *re
 void member_lease_confirmed(struct member *member, const struct member_read *read);
 /* This member has applied a checkpoint of 0: the lease's renewals and periodic checkpoints go on. */
 void member_lease_checkpoint_cleared(struct member *member, int64_t lease);
-/* Calls that were passed on are tried again with the new leader. */
+/* Renewals that wait for a checkpoint are tried again. */
 void member_lessor_leader_changed(struct member *member);
+/* The connection of one forwarded call, or all connections to a peer, were reset. Those calls are tried again. */
+void member_lease_unanswered(struct member *member, uint64_t number);
+void member_lessor_unreachable(struct member *member, raft_id peer);
 void member_lessor_run(struct member *member);
 /* Raft's turn has come for what the lessor has found expired. */
 void member_lessor_revoke(struct member *member);

@@ -15,10 +15,12 @@
 #include "core/member/database.h"
 #include "core/member/handover.h"
 #include "core/member/image.h"
+#include "core/member/leave.h"
 #include "core/member/lessor.h"
 #include "core/member/membership.h"
 #include "core/member/proposals.h"
 #include "core/member/reads.h"
+#include "core/member/renewal_streams.h"
 #include "core/member/self.h"
 #include "core/member/snapshots.h"
 #include "core/member/state.h"
@@ -95,6 +97,7 @@ void member_free(struct member *member)
     member_proposals_release(member);
     member_changes_release(member);
     member_lessor_release(member);
+    member_leave_release(member);
     member_compactor_release(member);
     member_storage_free(member);
     if (member->raft) {
@@ -214,6 +217,9 @@ static uint64_t due_of(const struct member *member)
     if (!member->boot.is_over) {
         return member->boot.state == MEMBER_BOOT_IDLE ? HOST_NEVER : member->boot.due_ns;
     }
+    if (member->leave.phase == MEMBER_CLOSING) {
+        return member_leave_due_ns(member);
+    }
     uint64_t due = HOST_NEVER;
     due = earlier(due, member_proposals_due_ns(member));
     due = earlier(due, member_reads_due_ns(member));
@@ -230,7 +236,7 @@ static uint64_t due_of(const struct member *member)
     due = earlier(due, member_backups_due_ns(member));
     due = earlier(due, member_watches_due_ns(member));
     due = earlier(due, member->is_published || member->publish_ns == 0 ? HOST_NEVER : member->publish_ns);
-    due = earlier(due, member->is_leaving ? member->leave_ns : HOST_NEVER);
+    due = earlier(due, member_leave_due_ns(member));
     return due;
 }
 
@@ -266,10 +272,6 @@ static void settle_raft(struct member *member)
         member_snapshot_want(member);
     }
     member_hellos_answer(member);
-    if (member->is_leaving && !member_is_leader(member)) {
-        member_stop(member, MEMBER_END_STOPPED, "");
-        return;
-    }
     member->host->set_tick(member->host->context, raft_due_ticks(member->raft));
 }
 
@@ -284,11 +286,16 @@ static void settle_engine(struct member *member)
 /* After anything that stepped Raft: carry out its Ready, set the timers. */
 void member_settle(struct member *member)
 {
-    if (member->config.engine) {
-        settle_engine(member);
-    } else if (member->boot.is_over) {
-        settle_raft(member);
-    }
+    enum member_phase phase = MEMBER_SERVING;
+    do {
+        phase = member->leave.phase;
+        if (member->config.engine) {
+            settle_engine(member);
+        } else if (member->boot.is_over && phase != MEMBER_CLOSING) {
+            settle_raft(member);
+        }
+        member_leave_advance(member);
+    } while (member->leave.phase != phase);
     if (member->is_stopped) {
         return;
     }
@@ -304,7 +311,7 @@ void member_settle(struct member *member)
 #endif
 }
 
-/* The beginning of every call. false: this member is over. */
+/* The beginning of every call. false: this member is over, or only waits for its end. */
 bool member_enter(struct member *member, uint64_t now_ns)
 {
     if (member->is_stopped) {
@@ -313,7 +320,7 @@ bool member_enter(struct member *member, uint64_t now_ns)
     assert(now_ns >= member->now_ns); /* The monotonic clock never goes back. */
     member->now_ns = now_ns;
     base_arena_reset(&member->arena);
-    return true;
+    return member->leave.phase != MEMBER_CLOSING;
 }
 
 static void begin_stores(struct member *member)
@@ -353,17 +360,10 @@ void member_leave(struct member *member, uint64_t now_ns)
         member_stop(member, MEMBER_END_STOPPED, "");
         return;
     }
-    if (member->is_leaving) {
+    if (member->leave.phase != MEMBER_SERVING) {
         return; /* Whoever says it again does not make it wait longer. */
     }
-    raft_id heir = member->raft ? member_heir(member) : RAFT_NONE;
-    if (!member_is_leader(member) || heir == RAFT_NONE) {
-        member_stop(member, MEMBER_END_STOPPED, "");
-        return;
-    }
-    member->is_leaving = true;
-    member->leave_ns = now_ns + member_request_timeout(member);
-    raft_transfer_leader(member->raft, heir);
+    member_leave_begin(member);
     member_settle(member);
 }
 
@@ -397,6 +397,9 @@ void member_receive(struct member *member, uint64_t now_ns, uint64_t connection,
                     const struct wire_message *message)
 {
     if (!member_enter(member, now_ns)) {
+        if (!member->is_stopped && message->kind == WIRE_HELLO) {
+            (void)member_leave_admit(member, connection);
+        }
         return;
     }
     if (member->boot.is_over) {
@@ -415,6 +418,8 @@ void member_disconnected(struct member *member, uint64_t connection)
     }
     member_watches_closed(member, connection);
     member_backups_closed(member, connection);
+    member_stream_close(member, connection);
+    member_leave_forget(member, connection);
     for (uint32_t i = 0; i < member->hello_count; i++) {
         if (member->hellos[i] == connection) {
             member->hello_count--;
@@ -431,6 +436,7 @@ void member_unanswered(struct member *member, uint64_t now_ns, uint64_t number)
         return;
     }
     if (member->boot.is_over) {
+        member_lease_unanswered(member, number);
         member_comparison_unanswered(member, number);
         maybe_publish(member);
     } else {
@@ -441,12 +447,16 @@ void member_unanswered(struct member *member, uint64_t now_ns, uint64_t number)
 
 void member_unreachable(struct member *member, uint64_t now_ns, raft_id peer)
 {
-    if (member_enter(member, now_ns) && member->raft && member->boot.is_over) {
+    if (!member_enter(member, now_ns) || !member->boot.is_over) {
+        return;
+    }
+    if (member->raft) {
         raft_report_unreachable(member->raft, peer);
         member_unheard(member, peer);
         member_snapshot_unreachable(member, peer);
-        member_settle(member);
     }
+    member_lessor_unreachable(member, peer);
+    member_settle(member);
 }
 
 void member_disk_done(struct member *member, uint64_t now_ns, uint64_t token, enum disk_status status)
@@ -467,10 +477,13 @@ void member_disk_done(struct member *member, uint64_t now_ns, uint64_t token, en
 
 void member_due(struct member *member, uint64_t now_ns)
 {
+    member->due_ns = HOST_NEVER; /* Told: the host has nothing set any more. */
     if (!member_enter(member, now_ns)) {
+        if (!member->is_stopped) {
+            member_settle(member); /* It is closing. */
+        }
         return;
     }
-    member->due_ns = HOST_NEVER; /* Told: the host has nothing set any more. */
     if (!member->boot.is_over) {
         member_boot_due(member);
         member_settle(member);
@@ -493,9 +506,6 @@ void member_due(struct member *member, uint64_t now_ns)
     member_watches_due(member);
     if (!member->is_published && member->publish_ns != 0 && member->publish_ns <= now_ns) {
         publish(member);
-    }
-    if (member->is_leaving && member->leave_ns <= now_ns) {
-        member_stop(member, MEMBER_END_STOPPED, "leadership could not be handed over");
     }
     member_settle(member);
 }

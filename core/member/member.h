@@ -101,7 +101,7 @@ void member_free(struct member *member);
 /* Read the data directory and begin: a new cluster, a restart, or a join. A restart
  * is over when this returns; what has to ask others first takes a while. */
 void member_start(struct member *member, uint64_t now_ns);
-/* Leave gracefully: hand leadership over if it is here, then host.stop. */
+/* Leave gracefully: wait for the clients, hand leadership over if it is here, then host.stop. */
 void member_leave(struct member *member, uint64_t now_ns);
 
 /* Ticks before Raft is there are nobody's. */
@@ -111,7 +111,7 @@ void member_receive(struct member *member, uint64_t now_ns, uint64_t connection,
                     const struct wire_message *message);
 /* A client's connection is gone: its watches end, its answers go nowhere. */
 void member_disconnected(struct member *member, uint64_t connection);
-/* Whoever was asked with this number cannot be reached: it refused, or died over it. */
+/* Whoever was asked, or was sent a WIRE_LEASE_FORWARD, with this number cannot be reached: it refused, or died over it. */
 void member_unanswered(struct member *member, uint64_t now_ns, uint64_t number);
 /* What was sent to a peer may not have arrived. */
 void member_unreachable(struct member *member, uint64_t now_ns, raft_id peer);

@@ -127,7 +127,9 @@ static bool propose(struct member *member, const struct member_pending *asker,
         answer(member, asker, BASE_REQUEST_TOO_LARGE, NULL);
         return false;
     }
-    if (has_leader && !propose_now(member, request->kind, proposal.id, payload)) {
+    /* etcd's ProposeConfChange does not wait for Raft's answer, so nobody learns that a change was dropped. */
+    bool is_drop_silent = member_is_change(request->kind) && !member->config.engine;
+    if (has_leader && !propose_now(member, request->kind, proposal.id, payload) && !is_drop_silent) {
         answer(member, asker, BASE_PROPOSAL_DROPPED, NULL); /* Leadership is being handed over. */
         return false;
     }
@@ -189,10 +191,27 @@ bool member_is_pending(const struct member *member, uint64_t proposal_id)
            proposals->ring[proposal_id & (proposals->capacity - 1)].state != MEMBER_PENDING_DONE;
 }
 
+static void end_overdue(struct member *member, uint32_t slot, enum base_status status,
+                        struct wire_response *response)
+{
+    struct member_proposals *proposals = &member->proposals;
+    const struct member_pending asker = proposals->overdue[slot].pending;
+    proposals->overdue_count--;
+    memmove(&proposals->overdue[slot], &proposals->overdue[slot + 1],
+            (proposals->overdue_count - slot) * sizeof proposals->overdue[0]);
+    answer(member, &asker, status, response);
+}
+
 void member_pending_done(struct member *member, uint64_t proposal_id, enum base_status status,
                          struct wire_response *response)
 {
     struct member_proposals *proposals = &member->proposals;
+    for (uint32_t slot = 0; slot < proposals->overdue_count; slot++) {
+        if (proposals->overdue[slot].number == proposal_id) {
+            end_overdue(member, slot, status, response);
+            return;
+        }
+    }
     if (proposal_id - proposals->first >= proposals->count) {
         return; /* Timed out long ago, or of an earlier life. */
     }
@@ -223,9 +242,29 @@ enum base_status member_timeout_status(const struct member *member, uint64_t beg
     return was_connected ? BASE_TIMEOUT : BASE_TIMEOUT_CONNECTION_LOST;
 }
 
+/* The oldest proposal of the ring has reached its deadline. */
+static void time_out(struct member *member, struct member_pending *pending)
+{
+    struct member_proposals *proposals = &member->proposals;
+    struct member_pending asker = *pending;
+    pending_clear(member, pending);
+
+    bool waits_on = member_is_change(asker.kind) && asker.state == MEMBER_PENDING_PROPOSED &&
+                    proposals->overdue_count < MEMBER_OVERDUE_MAX;
+    if (waits_on) {
+        asker.deadline_ns = asker.began_ns + member_change_timeout(member);
+        proposals->overdue[proposals->overdue_count++] = (struct member_overdue){proposals->first, asker};
+    } else {
+        answer(member, &asker, member_timeout_status(member, asker.began_ns), NULL);
+    }
+}
+
 void member_proposals_due(struct member *member)
 {
     struct member_proposals *proposals = &member->proposals;
+    while (proposals->overdue_count > 0 && proposals->overdue[0].pending.deadline_ns <= member->now_ns) {
+        end_overdue(member, 0, member_timeout_status(member, proposals->overdue[0].pending.began_ns), NULL);
+    }
     trim(proposals);
     while (proposals->count > 0) {
         struct member_pending *pending = pending_at(proposals, proposals->first);
@@ -233,9 +272,7 @@ void member_proposals_due(struct member *member)
             if (pending->deadline_ns > member->now_ns) {
                 return;
             }
-            const struct member_pending asker = *pending;
-            pending_clear(member, pending);
-            answer(member, &asker, member_timeout_status(member, asker.began_ns), NULL);
+            time_out(member, pending);
         }
         proposals->first++;
         proposals->count--;
@@ -245,14 +282,18 @@ void member_proposals_due(struct member *member)
 uint64_t member_proposals_due_ns(const struct member *member)
 {
     const struct member_proposals *proposals = &member->proposals;
+    uint64_t overdue_ns = HOST_NEVER;
+    if (proposals->overdue_count > 0) {
+        overdue_ns = proposals->overdue[0].pending.deadline_ns;
+    }
     for (uint32_t i = 0; i < proposals->count; i++) {
         const struct member_pending *pending =
             &proposals->ring[(proposals->first + i) & (proposals->capacity - 1)];
         if (pending->state != MEMBER_PENDING_DONE) {
-            return pending->deadline_ns;
+            return pending->deadline_ns < overdue_ns ? pending->deadline_ns : overdue_ns;
         }
     }
-    return HOST_NEVER;
+    return overdue_ns;
 }
 
 void member_proposals_release(struct member *member)

@@ -6,6 +6,11 @@ uint64_t member_request_timeout(const struct member *member)
     return MEMBER_REQUEST_BASE_NS + UINT64_C(2) * member->config.election_ticks * member->config.tick_ns;
 }
 
+uint64_t member_change_timeout(const struct member *member)
+{
+    return 2 * member_request_timeout(member);
+}
+
 uint64_t member_streams_end_ns(const struct member *member)
 {
     if (member->leader != RAFT_NONE) {

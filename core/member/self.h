@@ -16,6 +16,8 @@ void member_leader_changed(struct member *member, raft_id leader);
 void member_stop(struct member *member, enum member_end end, const char *detail);
 bool member_is_leader(const struct member *member);
 uint64_t member_request_timeout(const struct member *member);
+/* etcd gives a change of the membership no timeout, so it waits as long as a client does by default. */
+uint64_t member_change_timeout(const struct member *member);
 /* When streams that require a leader end, because there has been none for so long: at the
  * third look that finds none, one an election timeout. HOST_NEVER: there is a leader. */
 uint64_t member_streams_end_ns(const struct member *member);

@@ -269,6 +269,7 @@ static bool send_chunk(struct member *member, struct member_sending *sending)
     struct wire_message out = {
         .kind = WIRE_SNAPSHOT_CHUNK,
         .chunk = {.index = sending->index,
+                  .file_bytes = member->database.bytes,
                   .term = sending->term,
                   .offset = sending->offset,
                   .last = is_last,
@@ -442,6 +443,7 @@ void member_snapshot_chunk(struct member *member, raft_id from, const struct wir
         memcpy(base_buffer_extend(&snapshots->state, chunk->data.size), chunk->data.data, chunk->data.size);
     }
     snapshots->is_whole = chunk->last;
+    member->database.received_bytes = chunk->file_bytes;
 }
 
 void member_snapshot_take(struct member *member)

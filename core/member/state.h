@@ -29,6 +29,7 @@ enum {
     MEMBER_COMPACT_KEYS = 1000,             /* Of one turn; etcd: CompactionBatchLimit */
     MEMBER_CHECKPOINTS_MAX = 500,           /* In one entry. */
     MEMBER_ASKED_MAX = 64,                  /* Membership changes, and moves, under way. */
+    MEMBER_OVERDUE_MAX = 8,                 /* Changes that have waited for over a request timeout. */
     MEMBER_BATCH_DEFAULT = 64
 };
 
@@ -108,6 +109,12 @@ struct member_proposals {
     uint32_t count;
     uint64_t first; /* The number of the oldest. */
     uint32_t waiting_count;
+    /* Changes of the membership outlast the ring's timeout. */
+    struct member_overdue {
+        uint64_t number;
+        struct member_pending pending;
+    } overdue[MEMBER_OVERDUE_MAX];
+    uint32_t overdue_count;
 };
 
 /* --- the reads stage: whoever needs a confirmed leader --- */
@@ -156,13 +163,14 @@ struct member_reads {
 /* --- requests passed on to the leader --- */
 
 struct member_forward {
-    uint64_t number; /* Ours, for the leader's answer. */
+    uint64_t number; /* Of the latest attempt, for the leader's answer. */
     uint64_t connection;
     uint64_t request_id;
     uint64_t deadline_ns;
     uint64_t retry_ns;
-    raft_id to;                  /* RAFT_NONE: waits for a leader. */
+    raft_id to;                  /* The leader that has it, until an answer or a reset; else RAFT_NONE. */
     struct wire_request request; /* Lease calls only: no pointers in it. */
+    bool blocks_stream;          /* Later renewals of its connection wait for it. */
 
     /* The remaining fields describe a renewal that waits at the primary for a checkpoint of 0. */
     bool awaits_checkpoint;
@@ -171,13 +179,27 @@ struct member_forward {
     uint64_t checkpoint_proposal;
 };
 
+struct member_renewal {
+    uint64_t request_id;
+    int64_t lease;
+};
+
+/* A client's stream of renewals, while one of them is being forwarded. */
+struct member_stream {
+    uint64_t connection;
+    struct member_renewal *waiting; /* The slots from `first` to before `end`. */
+    uint32_t first, end, capacity;
+};
+
 struct member_lessor {
     struct lease_lessor *lessor;
     raft_term promoted_term; /* The last it was promoted in: once in each. */
     struct member_forward *forwards;
     uint32_t forward_count;
     uint32_t forward_capacity;
-    uint64_t forward_number;
+    struct member_stream *streams;
+    uint32_t stream_count;
+    uint32_t stream_capacity;
     bool is_scan_due;
     /* Found expired, confirmed if need be, and on their way to Raft. NULL until one is. */
     int64_t *expired;
@@ -218,6 +240,7 @@ struct member_asker {
 
 struct member_database {
     uint64_t bytes;     /* What the file takes. */
+    uint64_t received_bytes; /* What the leader's took when it sent its latest snapshot. */
     uint64_t copy_left; /* Of it, for a defragmentation. */
     uint32_t asker_count;
     struct member_asker askers[MEMBER_ASKED_MAX]; /* Who wait for the end of it. */
@@ -422,6 +445,19 @@ struct member_handover {
     uint64_t yield_ns; /* We lead and vote no more: hand over at this instant; 0: no. */
 };
 
+/* --- a graceful stop (leave.c) --- */
+
+enum member_phase { MEMBER_SERVING, MEMBER_DRAINING, MEMBER_HANDING_OVER, MEMBER_CLOSING };
+
+struct member_leave {
+    enum member_phase phase;
+    uint64_t end_ns; /* Of the phase, at the latest. */
+    raft_id heir;
+    uint64_t *clients; /* Their open connections. */
+    uint32_t client_count;
+    uint32_t client_capacity;
+};
+
 /* --- who is connected --- */
 
 /* Since when a peer has been heard of without a pause, and when it was last. */
@@ -480,6 +516,7 @@ struct member {
     struct member_contacts contacts;
     struct member_changes changes;
     struct member_handover handover;
+    struct member_leave leave;
     struct member_membership membership;
     struct member_work work;
     struct raft_conf_state configuration; /* With an engine: as far as it is known here. */
@@ -495,8 +532,6 @@ struct member {
     uint64_t *hellos; /* Connections that were opened before we were ready. */
     uint32_t hello_count;
     uint64_t publish_ns; /* Propose our name again at this instant. */
-    bool is_leaving;
-    uint64_t leave_ns;
     bool is_stopped;
 };
 

@@ -523,6 +523,7 @@ static void get_payload(struct decoder *decoder, struct wire_message *message)
         message->chunk.index = get_number(decoder);
         message->chunk.term = get_number(decoder);
         message->chunk.offset = get_number(decoder);
+        message->chunk.file_bytes = get_number(decoder);
         message->chunk.data = get_bytes(decoder);
         break;
     case WIRE_REFUSAL:

@@ -450,6 +450,7 @@ static void put_message(struct writer *writer, const struct wire_message *messag
         put_number(writer, message->chunk.index);
         put_number(writer, message->chunk.term);
         put_number(writer, message->chunk.offset);
+        put_number(writer, message->chunk.file_bytes);
         put_bytes(writer, message->chunk.data);
         break;
     case WIRE_REFUSAL:

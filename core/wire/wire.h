@@ -18,7 +18,8 @@ enum wire_kind {
     /* Among members. */
     WIRE_RAFT,           /* raft */
     WIRE_SNAPSHOT_CHUNK, /* chunk: a piece of the state behind a MsgSnap */
-    WIRE_REFUSAL,        /* refusal: the receiver will not take this sender's messages */
+    WIRE_REFUSAL,        /* refusal: the receiver will not take this sender's messages, or a client's
+                            connection (STOPPED) or pings (TOO_MANY_REQUESTS) */
     WIRE_LEASE_FORWARD,  /* request: LEASE_KEEPALIVE or LEASE_TIME_TO_LIVE for the leader */
     WIRE_LEASE_ANSWER,   /* response */
     WIRE_PEER_QUERY,     /* request, MEMBER_LIST: asked of peers at the start; whoever joins sets
@@ -33,7 +34,7 @@ enum wire_kind {
     WIRE_REQUEST,  /* request */
     WIRE_RESPONSE, /* response */
     WIRE_WATCH,    /* watch: a batch of events of one watch */
-    WIRE_GOODBYE,  /* the sender closes the connection */
+    WIRE_GOODBYE,  /* a client closes the connection; a member wants no new requests on it (HTTP/2: GOAWAY) */
     /* Among members again. */
     WIRE_CHANGE_FORWARD, /* request: a change of the membership, for the leader */
     WIRE_CHANGE_ANSWER,  /* response */
@@ -194,6 +195,7 @@ struct wire_chunk {
     raft_index index; /* Of the snapshot. */
     raft_term term;
     uint64_t offset;
+    uint64_t file_bytes; /* Of the sender's store, with its free space. */
     bool last;
     struct base_bytes data;
 };

@@ -29,7 +29,7 @@ end
 
 -- Define a scenario in which `strike` injects a fault and heals it, once per round.
 local function trial(name, strike, options)
-  local made = { tags = { "core" }, seeds = 200, limit = 10*min, cluster = cluster() }
+  local made = { tags = { "core" }, seeds = 200, limit = 10*min, cluster = cluster(), network = { tcp = false } }
   for key, value in pairs(options or {}) do made[key] = value end
   made.run = function(c)
     work(c)

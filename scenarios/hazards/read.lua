@@ -13,7 +13,7 @@ for _, n in ipairs { 3, 5 } do
   scenario("read: the leader is cut off, paused or stalled among readers, n=" .. n) {
     tags = { "read", "partition", "pause" }, seeds = 20,
     cluster = { members = n },
-    network = { latency = { 0.5*ms, 20*ms } },
+    network = { tcp = false, latency = { 0.5*ms, 20*ms } },
     run = function(c)
       c:await_leader { within = 10*s }
       readers(c)
@@ -47,7 +47,7 @@ scenario "read: right after an election" {
   tags = { "read", "failover" }, seeds = 40,
   cluster = { members = 3, heartbeat = 50*ms, election = 250*ms },
   disk = { sync = { 5*ms, 60*ms } },
-  network = { latency = { 1*ms, 15*ms } },
+  network = { tcp = false, latency = { 1*ms, 15*ms } },
   run = function(c)
     c:await_leader { within = 10*s }
     readers(c)
@@ -74,7 +74,7 @@ scenario "read: right after an election" {
 scenario "read: acknowledgements come late" {
   tags = { "read", "pause" }, seeds = 40,
   cluster = { members = 3, heartbeat = 20*ms, election = 100*ms },
-  network = { latency = lognormal(2*ms, 1.2), reorder = 0.05, duplicate = 0.05 },
+  network = { tcp = false, latency = lognormal(2*ms, 1.2), reorder = 0.05, duplicate = 0.05 },
   run = function(c)
     c:await_leader { within = 10*s }
     readers(c)
@@ -99,7 +99,7 @@ scenario "read: acknowledgements come late" {
 scenario "read: leadership is handed over and the old leader is cut off" {
   tags = { "read", "transfer", "partition" }, seeds = 20,
   cluster = { members = 3, election = 500*ms, heartbeat = 50*ms },
-  network = { latency = { 1*ms, 5*ms } },
+  network = { tcp = false, latency = { 1*ms, 5*ms } },
   run = function(c)
     c:await_leader { within = 10*s }
     readers(c)
@@ -125,6 +125,7 @@ for _, check_quorum in ipairs { true, false } do
   scenario("read: only learners hear the leader, " .. (check_quorum and "and it notices" or "and it does not know")) {
     tags = { "read", "learner", "partition" }, seeds = 20,
     cluster = { members = 3, learners = 2, election = 500*ms, heartbeat = 50*ms, check_quorum = check_quorum },
+    network = { tcp = false },
     run = function(c)
       local function voters(leader)
         local list = {}
@@ -151,6 +152,7 @@ end
 scenario "read: a question that was lost is asked again" {
   tags = { "read", "network" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local m = choose(c:followers())

@@ -172,6 +172,7 @@ end
 scenario "swarm: a few writes around a snapshot" {
   tags = { "swarm", "short" }, seeds = 2 * SINGLE_COUNT, limit = 10*min,
   cluster = { members = size, snapshot_entries = SNAPSHOT_ENTRIES, catchup_entries = 1 },
+  network = { tcp = param("tcp", false) },
   checks = not offers("etcd") and { ["catch-up"] = false } or nil, -- That checker assumes pipelined batches.
   note = "no load follows the faults, so a member must catch up from the leader's present log and snapshot; look at "
     .. "entries and messages on either side of a snapshot's last index",

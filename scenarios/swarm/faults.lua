@@ -132,7 +132,7 @@ end
 -- It hands over what it can first, and may be gone only after its time is over or all others were healed.
 function kinds.stop(swarm, m)
   local round, is_over = swarm.round, false
-  local latest = now() + 6*s + 2 * swarm.world.cluster.election -- It may take as long as a request.
+  local latest = now() + 12*s + 4 * swarm.world.cluster.election -- It may wait for its clients, and then for a successor.
   local is_stopping = offers("processes") -- A real server's shutdown can take much longer.
   if is_stopping then
     local term = m.term -- Another fault may crash and restart it in one step. A new process has no term at first.

@@ -303,6 +303,7 @@ scenario "swarm: a short walk, then the audit" {
   checks = not offers("etcd") and { ["catch-up"] = false } or nil, -- catch-up assumes pipelined batches.
   -- If the lost minority alone knew that a change had committed, the others may be left without a quorum.
   intends = { "idle_trigger", loses_minority and "no_quorum" or nil }, cluster = cluster,
+  network = { tcp = param("tcp", false) },
   run = function(c)
     audits.announce(c)
     if episode then return run_episode(c) end

@@ -84,6 +84,7 @@ local function network(members)
   -- Entries one by one that are lost again and again carry less than the clients ask for.
   local queues = members.max_message == 1 and { 4096, 4096, 4096 } or { 16, 64, 256 }
   return {
+    tcp = param("tcp", false), -- Datagrams test Raft harder.
     latency = latency(delay_scale(election)),
     loss = where("loss", 40, { 0.0001, 0.001, 0.01, 0.05 }, 0),
     duplicate = where("duplicate", 40, { 0.001, 0.01, 0.1 }, 0),
@@ -161,7 +162,7 @@ local function background(self)
     return time > 0 and time or nil
   end
   local options = self.cluster
-  options.commit_interval = every("commit_interval", 30, { 20*ms, 100*ms })
+  options.commit_interval = every("commit_interval", 30, { 20*ms, 100*ms }) or 0
   local unit = offers("etcd") and s or 10*s -- These propose entries, whose retries alone can saturate a simple core.
   options.compact_period = every("compact_period", 20, { 2 * unit, 10 * unit })
   options.compact_hash_check = every("compact_hash_check", 20, { unit / 2, 2 * unit })

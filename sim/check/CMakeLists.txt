@@ -87,6 +87,7 @@ target_sources(faultline_sim PRIVATE
     liveness/leader_stability.c
     liveness/log_retention.c
     liveness/pending_requests.c
+    liveness/renewal_streams.c
     liveness/reply.c
     liveness/retry_rate.c
     liveness/survival.c

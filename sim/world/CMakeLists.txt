@@ -90,6 +90,7 @@ target_sources(faultline_sim PRIVATE
     native.c
     network/delivery.c
     network/flow_control.c
+    network/lease_connections.c
     network/link_hold.c
     network/message_faults.c
     network/network.c

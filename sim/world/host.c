@@ -181,6 +181,13 @@ static uint32_t number_of_peer(const struct sim_machine *machine, raft_id id, bo
     return 0;
 }
 
+/* Each question has a connection of its own. */
+static uint64_t question_connection(const struct sim_machine *machine, uint64_t number)
+{
+    return (uint64_t)(machine->life & SIM_LIFE_MASK) << SIM_QUESTION_BITS |
+           (number & ((UINT64_C(1) << SIM_QUESTION_BITS) - 1));
+}
+
 static void host_send(void *context, raft_id to, const struct wire_message *message)
 {
     struct sim_machine *machine = context;
@@ -191,8 +198,12 @@ static void host_send(void *context, raft_id to, const struct wire_message *mess
         !sim_data_admit(machine, machine->world->machines[number], &message->raft)) {
         return;
     }
+    uint64_t connection = 0;
+    if (message->kind == WIRE_LEASE_FORWARD) {
+        connection = question_connection(machine, message->request.id);
+    }
     if (number != 0) {
-        outbox_put(machine, sim_frame_new(machine->world, machine->number, number, 0, message));
+        outbox_put(machine, sim_frame_new(machine->world, machine->number, number, connection, message));
     }
 }
 
@@ -217,8 +228,7 @@ static void host_ask(void *context, struct base_bytes url, uint64_t number,
     }
     machine->as_member.asked_number = number;
     machine->as_member.asked_whom = to;
-    uint64_t connection = (uint64_t)(machine->life & SIM_LIFE_MASK) << SIM_QUESTION_BITS |
-                          (number & ((UINT64_C(1) << SIM_QUESTION_BITS) - 1));
+    uint64_t connection = question_connection(machine, number);
     outbox_put(machine, sim_frame_new(machine->world, machine->number, to, connection, message));
 }
 

@@ -61,6 +61,12 @@ struct sim_pipeline {
     uint64_t free_ns[SIM_PIPELINE_WORKERS];
 };
 
+/* From a member to its leader; see network/lease_connections.c. */
+struct sim_idle_connections {
+    uint32_t count;
+    uint32_t sender_life, receiver_life;
+};
+
 /* One direction between two machines. */
 struct sim_link {
     uint64_t last_arrival_ns;
@@ -72,6 +78,10 @@ struct sim_link {
     uint64_t free_ns;     /* When what was sent before is through, where bandwidth is short. */
     uint64_t stream;      /* A client's: the connection it opened last over this link, */
     uint32_t stream_cuts; /* and how often either direction had been cut by then. */
+    uint32_t hello_count; /* Of that connection. */
+    bool is_draining;     /* The member has said GOODBYE on that connection. */
+    uint64_t old_stream;  /* The previous connection, if it was draining when the client opened this one, */
+    uint32_t old_stream_cuts;
     bool is_held;         /* What is sent waits, in order, until it is released. */
     uint32_t held_count;
     struct sim_held *held_first, *held_last;
@@ -88,6 +98,7 @@ struct sim_link {
     uint64_t connected_ns;    /* While either direction is cut: since when, */
     uint32_t connected_life;  /* and the sender's incarnation then; 0 if it was down. */
     struct sim_pipeline pipeline;
+    struct sim_idle_connections idle;
     bool is_filtered; /* A fault of single messages may take what is sent. */
 };
 
@@ -269,6 +280,7 @@ struct sim_client_state {
     uint64_t notice_ns;    /* The time it takes to replace a member that is gone; 0: unbounded. */
     uint64_t pause_ns;     /* The longest backoff between attempts to connect. */
     uint64_t ping_timeout_ns;
+    bool has_fast_pings; /* They are more frequent than gRPC allows. */
 
     /* Operations in flight. */
     uint64_t timeout_ns; /* Of its calls. */
@@ -668,6 +680,8 @@ struct sim_link *sim_link_of(const struct sim_world *world, uint32_t from, uint3
 const struct sim_link_options *sim_options_of(const struct sim_world *world, const struct sim_link *link);
 /* Has the link been cut since this frame left? */
 bool sim_frame_is_lost(const struct sim_world *world, const struct sim_frame *frame);
+/* On a link from a client: the count of cuts at the start of that connection; NULL if the client has given it up. */
+uint32_t *sim_stream_cuts(struct sim_link *link, uint64_t connection);
 /* Was nothing lost of what a client has sent a member since it connected? */
 bool sim_stream_is_whole(const struct sim_world *world, uint32_t client, uint32_t member);
 /* What a frame that has arrived does to its stream. Answers whether the machine still

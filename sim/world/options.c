@@ -47,6 +47,7 @@ void sim_options_init(struct sim_options *options)
         .latency = {.kind = SIM_DIST_UNIFORM, .a_ns = MS / 2, .b = 2 * MS},
         .queue_frames = 4096,
         .window_bytes = 64 * 1024,
+        .is_tcp = true,
     };
     options->disk = (struct sim_disk_options){
         .write = {.kind = SIM_DIST_CONSTANT},

@@ -289,6 +289,8 @@ bool sim_is_cut(const struct sim_world *world, sim_machine_number a, sim_machine
 #define SIM_ROOT_PASSWORD "root"
 enum { SIM_CREDENTIAL_MAX = 63 };
 
+#define SIM_GRPC_KEEPALIVE_MIN_NS UINT64_C(10000000000)
+
 struct sim_client_options {
     uint32_t endpoint_count; /* 0: sim_members_open. */
     sim_machine_number endpoints[SIM_MEMBERS_MAX];
@@ -298,6 +300,7 @@ struct sim_client_options {
     uint64_t keepalive_floor_ns; /* 0: 10 s. */
     bool keepalive_idle;
     uint64_t reconnect_ns; /* The longest pause between attempts to connect; 0: 120 s. */
+    uint64_t send_bytes_max; /* Of a request; 0: no limit. */
     bool renews_in_turn;   /* Leases over all endpoints in turn, not over one stream. */
     /* For servers: */
     uint16_t ports[SIM_MEMBERS_MAX];   /* By member, from m1; 0 is the server's own. */

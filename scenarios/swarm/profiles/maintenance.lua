@@ -128,7 +128,7 @@ local function stop_leader(c, world)
   local asked = now()
   old:stop()
   eventually(function() return not old.alive end, { within = 30*s, every = 1*ms })
-  expect(now() - asked < world.cluster.election, "a stopping leader transfers leadership promptly")
+  expect(now() - asked < world.cluster.election + 1*s, "a stopping leader transfers leadership promptly")
   if not late.alive then late:restart() end
   expect(c:await_leader(within(world)) ~= old, "another member becomes leader")
   c:link(old, late, reordering_network(world))

@@ -33,6 +33,7 @@ function operators.shape(world)
   world.cluster, world.disk = cluster, {}
   world.cpu = { request = slowness * 20*us, message = slowness * 5*us, entry = slowness * 5*us }
   world.network = {
+    tcp = world.network.tcp,
     latency = { 0.9 * distance, 1.1 * distance },
     bandwidth = param("link_speed", choose { 0, 0, 0, 250000, 1250000, 125000000 }),
   }

@@ -35,7 +35,7 @@ local all = {
     members = alarms.odd.members, suits = alarms.odd.suits, shape = alarms.odd.shape, run = alarms.odd.run,
     tolerance = "lossy", -- One member lacks the writes between two backups.
     -- The members must detect the deliberate divergence before a checker reports it.
-    checks = { store = false, hiprofile = false, durability = false, watch = false, progress = false },
+    checks = { store = false, history = false, durability = false, watch = false, progress = false },
   },
   misdirected_writes = misdirected,
   operators = operators,

@@ -116,7 +116,7 @@ function slow.behind.shape(world)
   cluster.heartbeat, cluster.election, cluster.election_spread, cluster.candidate_timeout = 100*ms, 1*s, 1*s, nil
   cluster.snapshot_entries, cluster.catchup_entries = 10, random(1, 10)
   cluster.max_inflight, cluster.max_message, cluster.max_request = 512, 8*KiB, 1536*KiB
-  world.network = { latency = { 0.1*ms, 1*ms }, bandwidth = random(160, 256) * KiB }
+  world.network = { tcp = world.network.tcp, latency = { 0.1*ms, 1*ms }, bandwidth = random(160, 256) * KiB }
 end
 
 -- The `catch-up` checker makes the assertions.
@@ -157,7 +157,7 @@ function slow.hang.run(c, world)
     local old = c:await_leader(within(world))
     c:await_applied(old.commit, { within = 3*min }) -- Let the previous stall's backlog drain first.
     sleep(random(0.0, 3.0))
-    if world.disk.log_apart and world.cluster.commit_interval then
+    if world.disk.log_apart and world.cluster.commit_interval > 0 then
       local term = old.term
       old:disk { stall = 4 * E, only = "data" }
       sleep(5 * E)

@@ -179,9 +179,10 @@ local function forwarded_requests(swarm, _, m)
   c:cut(m, leader) -- One-way: m still receives heartbeats.
   ask("get", function() cli:get("orphan") end)
   ask("members", function() cli:members() end)
-  ask("ttl", function() lease:ttl() end)
   sleep(random() * E / 10)
   if leader.alive then leader:crash() end
+  c:heal() -- A lookup that is lost in silence waits for its timeout, as in etcd. One that is refused does not.
+  ask("ttl", function() lease:ttl() end)
   c:await_leader { within = 30 * E + 10*s }
   local is_soon = now() - asked < 3*s -- After 5 s + 2E the client's own retry would hide the bug.
   eventually(function() return left == 0 end, { within = 30*s + 30 * E })

@@ -174,7 +174,7 @@ local function shutdown_deadline(swarm)
     end)
   end)
   local began = now()
-  while leader.alive and now() - began < 7*s + 4 * E do
+  while leader.alive and now() - began < 13*s + 6 * E do
     leader:stop()
     sleep(0.5*s)
   end

@@ -2,6 +2,7 @@
 #include "sim/check/liveness/fault_free.h"
 
 #include "sim/check/limits.h"
+#include "sim/check/liveness/renewal_streams.h"
 #include "sim/check/state.h"
 
 #include <inttypes.h>
@@ -17,6 +18,7 @@ void check_calm_release(struct check_calm *calm)
 {
     check_questions_release(&calm->questions);
     check_questions_release(&calm->overtaken);
+    check_questions_release(&calm->renewals);
     *calm = (struct check_calm){0};
 }
 
@@ -24,7 +26,8 @@ void check_calm_reset(struct check_calm *calm)
 {
     check_questions_reset(&calm->questions);
     check_questions_reset(&calm->overtaken);
-    *calm = (struct check_calm){.questions = calm->questions, .overtaken = calm->overtaken};
+    check_questions_reset(&calm->renewals);
+    *calm = (struct check_calm){.questions = calm->questions, .overtaken = calm->overtaken, .renewals = calm->renewals};
 }
 
 bool check_calm_since(const struct check *check, uint64_t from_ns)
@@ -178,6 +181,9 @@ static void verify_latency(struct check *check, uint64_t now, const struct check
     }
     check_arm(check, CHECK_PROMPT);
     if (waited_ns > bound_ns + SLACK_NS) {
+        waited_ns = now - check_stream_turn_ns(check, now, pending);
+    }
+    if (waited_ns > bound_ns + SLACK_NS) {
         check_found(check, check_member(check, pending->member)->cluster, CHECK_PROMPT, now, pending->member,
                     "latency bound exceeded: m%" PRIu32
                     " %s a request (%s) after %s, expected at most %s in a fault-free period",
@@ -211,7 +217,8 @@ void check_calm_response(struct check *check, uint64_t now, const struct check_m
         check_questions_find(questions, member->number, client, response->id);
     if (pending) {
         verify_latency(check, now, pending, "answered");
-        if (is_unavailable(response->status) && check_calm_is_prompt(check, pending->since_ns)) {
+        if (is_unavailable(response->status) && check_calm_is_prompt(check, pending->since_ns) &&
+            !check_stream_has_failed(check, now, pending)) {
             check_found(check, member->cluster, CHECK_PROMPT, now, member->number,
                         "unavailable without a fault: m%" PRIu32 " rejected a request (%s) with \"%s\"",
                         member->number, wire_request_text(pending->kind), base_status_text(response->status));
@@ -229,7 +236,7 @@ void check_calm_installed(struct check *check, uint32_t member)
             check_questions_add(&calm->overtaken, question);
         }
     }
-    check_calm_forget(check, member, 0);
+    check_questions_forget(&calm->questions, member, 0);
 }
 
 /* Whether a snapshot has overtaken a request of this call. Each such request explains one timeout. */
@@ -272,6 +279,7 @@ void check_unserved(struct check *check, uint64_t now, uint32_t client, const st
 void check_calm_forget(struct check *check, uint32_t member, uint32_t client)
 {
     check_questions_forget(&check->calm.questions, member, client);
+    check_questions_forget(&check->calm.renewals, member, client);
 }
 
 /* Every member must have applied what was committed at the previous sample. */

@@ -30,6 +30,7 @@ struct check_calm {
     uint64_t work_done_ns;
     struct check_questions questions;
     struct check_questions overtaken; /* Requests that were pending when their member installed a snapshot. */
+    struct check_questions renewals;  /* See renewal_streams.c. */
 };
 
 void check_calm_release(struct check_calm *calm);

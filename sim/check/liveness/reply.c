@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/reply.h"
 
+#include "sim/check/liveness/renewal_streams.h"
 #include "sim/check/state.h"
 
 #include <inttypes.h>
@@ -117,7 +118,9 @@ void check_working(struct check *check, uint64_t now, uint32_t number, uint64_t 
             continue;
         }
         check_arm(check, CHECK_REPLY);
-        if (now - timeout_start(member, pending) > pending->turns * patience_ns) {
+        uint64_t limit_ns = pending->turns * patience_ns;
+        if (now - timeout_start(member, pending) > limit_ns &&
+            now - check_stream_turn_ns(check, now, pending) > limit_ns) {
             check_found(check, member->cluster, CHECK_REPLY, now, number,
                         "missing reply: m%" PRIu32 " has left a request (%s) of client %" PRIu32
                         " unanswered for %s while healthy, expected a reply within the request timeout",

@@ -1,5 +1,6 @@
 /* Passes the messages that members send and receive to the checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/liveness/renewal_streams.h"
 #include "sim/check/observe/filter.h"
 #include "sim/check/raft/persisted.h"
 #include "sim/check/raft/preconditions.h"
@@ -20,6 +21,7 @@ void check_send(struct check *check, uint64_t now, uint32_t number, uint32_t to,
         if (is_told(check, CHECK_PROMPT)) {
             check_calm_response(check, now, check_member_known(check, number), to, &message->response);
         }
+        check_stream_response(check, now, number, to, &message->response);
     } else if (message->kind == WIRE_RAFT &&
                (message->raft.type == RAFT_MSG_APP_RESP || message->raft.type == RAFT_MSG_VOTE_RESP)) {
         if (is_told(check, CHECK_PERSISTED)) {
@@ -49,6 +51,7 @@ void check_receive(struct check *check, uint64_t now, uint32_t number, uint32_t 
     }
     struct check_member *member = check_member_known(check, number);
     if (message->kind == WIRE_REQUEST) {
+        check_stream_request(check, now, number, from, &message->request);
         if (is_told(check, CHECK_WATCH)) {
             check_overheard_request(check, now, member, from, &message->request);
         }

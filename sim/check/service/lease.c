@@ -2,6 +2,7 @@
 #include "sim/check/service/lease.h"
 
 #include "sim/check/clocks.h"
+#include "sim/check/liveness/renewal_streams.h"
 #include "sim/check/service/lease_checkpoint.h"
 #include "sim/check/service/revocation.h"
 #include "sim/check/state.h"
@@ -639,6 +640,10 @@ void check_lapsed(struct check *check, uint64_t now, uint32_t client, int64_t le
         }
         if (record && check_ttl_spread_ns(check, record->ttl_s) != 0) {
             return; /* Its client may pace renewals by a longer TTL than the leader's. */
+        }
+        uint64_t ttl_ns = record ? (uint64_t)record->ttl_s * SECOND_NS : 0;
+        if (check_stream_was_blocked(check, client, since_ns > ttl_ns ? since_ns - ttl_ns : 0)) {
+            return;
         }
     }
     check_found(check, NULL, CHECK_LEASE, now, client,

@@ -17,7 +17,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define GRPC_KEEPALIVE_MIN_NS UINT64_C(10000000000)
 
 enum client_field {
 #define CLIENT_FIELD(name, text) FIELD_##name,
@@ -167,12 +166,22 @@ void script_client_keepalive(lua_State *lua, int table, const struct script_path
     }
 
     struct script_path inner = script_path_in(path, "keepalive");
-    out->keepalive_every_ns = GRPC_KEEPALIVE_MIN_NS;
+    out->keepalive_every_ns = SIM_GRPC_KEEPALIVE_MIN_NS;
     out->keepalive_timeout_ns = UINT64_C(20000000000);
     script_read_table(lua, -1, &inner, keepalive_keys, sizeof keepalive_keys / sizeof keepalive_keys[0], out);
-    if (out->keepalive_floor_ns == 0 && out->keepalive_every_ns < GRPC_KEEPALIVE_MIN_NS) {
+    if (out->keepalive_floor_ns == 0 && out->keepalive_every_ns < SIM_GRPC_KEEPALIVE_MIN_NS) {
         script_warn(lua, "keepalive: every is raised to gRPC's minimum of 10 s; set least to lower the minimum");
     }
+}
+
+/* The default of `max_send`: that of etcd's client, or none on a driver's server. */
+static uint64_t send_limit(lua_State *lua)
+{
+    const struct sim_target *target = script_target(lua);
+    if (sim_target_can(target, SIM_CAN_PROCESSES) && !sim_target_can(target, SIM_CAN_ETCD)) {
+        return 0;
+    }
+    return UINT64_C(2) << 20; /* clientv3: defaultMaxCallSendMsgSize */
 }
 
 int script_cluster_client(lua_State *lua)
@@ -183,6 +192,7 @@ int script_cluster_client(lua_State *lua)
         {"timeout", SCRIPT_NS, offsetof(struct sim_client_options, timeout_ns), 1, 0, NULL},
         {"keepalive", SCRIPT_TABLE, 0, 0, 0, NULL},
         {"reconnect", SCRIPT_NS, offsetof(struct sim_client_options, reconnect_ns), 1, 0, NULL},
+        {"max_send", SCRIPT_BYTES, offsetof(struct sim_client_options, send_bytes_max), 1, 0, NULL},
         {"redirects", SCRIPT_BOOL, offsetof(struct client_reading, follows_redirects), 0, 0, NULL},
         {"renew", SCRIPT_CHOICE, offsetof(struct client_reading, renew), 0, 0, renew_choices},
         {"user", SCRIPT_NAME, offsetof(struct sim_client_options, user), 1, SIM_CREDENTIAL_MAX, NULL},
@@ -190,7 +200,8 @@ int script_cluster_client(lua_State *lua)
     };
     struct script_run *run = script_cluster_self(lua, "client");
     const struct script_path path = {.call = "c:client"};
-    struct client_reading reading = {.follows_redirects = true};
+    struct client_reading reading = {.options.send_bytes_max = send_limit(lua),
+                                     .follows_redirects = true};
     struct sim_client_options options;
     lua_settop(lua, 2);
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &reading);

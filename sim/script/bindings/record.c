@@ -128,7 +128,11 @@ void script_op_range(lua_State *lua, int index, const struct script_path *path, 
     op->limit = (int64_t)flags.limit;
     if (flags.sort != UINT32_MAX) {
         op->sort_target = (enum kv_sort_target)(flags.sort % 5);
-        op->sort_order = (enum kv_sort_order[]){KV_SORT_NONE, KV_SORT_DESCEND, KV_SORT_ASCEND}[flags.sort / 5];
+        /* Without an order, etcd would apply the limit before it sorts. */
+        op->sort_order = KV_SORT_ASCEND;
+        if (orders[flags.sort][0] == '-') {
+            op->sort_order = KV_SORT_DESCEND;
+        }
     }
     if (lua_istable(lua, index) && lua_getfield(lua, index, "rev") != LUA_TNIL) {
         op->revision = script_check_whole(lua, -1, path->call, INT64_MIN, INT64_MAX);

@@ -101,7 +101,7 @@ static void transmit(struct etcd_call *call)
     } else if (etcd_login_authorize(session, &request, &call->token_number)) {
         call->stream = grpc_stream_open(session->channel, &request);
         if (!call->stream) {
-            fail(call, BASE_UNAVAILABLE);
+            fail(call, BASE_NOT_SENT);
         }
     }
 }
@@ -217,7 +217,9 @@ static void on_call_finished(struct etcd_receiver *receiver, int code, const cha
     if (code == GRPC_UNIMPLEMENTED) {
         halt_if_newer(call, "it does not implement");
     }
-    if (needs_new_token(call, etcd_status(code, text))) {
+    if (code == GRPC_REFUSED) {
+        fail(call, BASE_NOT_SENT);
+    } else if (needs_new_token(call, etcd_status(code, text))) {
         transmit(call);
     } else if (code != GRPC_OK || !call->has_reply) {
         fail(call, etcd_status(code, text));
@@ -269,6 +271,15 @@ static void on_pong(void *context)
     etcd_session_deliver(context, &(struct wire_message){.kind = WIRE_PONG});
 }
 
+static void on_draining(void *context, bool has_too_many_pings)
+{
+    if (has_too_many_pings) {
+        etcd_session_deliver(context, &(struct wire_message){.kind = WIRE_REFUSAL,
+                                                             .refusal.status = BASE_TOO_MANY_REQUESTS});
+    }
+    etcd_session_deliver(context, &(struct wire_message){.kind = WIRE_GOODBYE});
+}
+
 static void on_lost(void *context, const char *cause)
 {
     struct etcd_session *session = context;
@@ -287,8 +298,16 @@ static void on_lost(void *context, const char *cause)
 struct server_session *etcd_session_open(const struct server_session *settings)
 {
     struct etcd_session *session = sim_allocate(sizeof *session);
-    const struct grpc_events events = {session, on_ready, on_pong, on_message, on_finished, on_lost};
+    struct grpc_events events = {.context = session,
+                                 .ready = on_ready,
+                                 .pong = on_pong,
+                                 .message = on_message,
+                                 .finished = on_finished,
+                                 .lost = on_lost};
     session->base = *settings;
+    if (!etcd_is_monitor(session)) { /* The monitor must not delay a member's stop. */
+        events.draining = on_draining;
+    }
     base_arena_init(&session->arena, &sim_memory);
     struct sim_world *world = settings->node->world;
     session->member = etcd_is_monitor(session)
@@ -330,7 +349,9 @@ void etcd_session_send(struct server_session *base, const struct wire_message *m
     struct etcd_session *session = (struct etcd_session *)base;
     const struct wire_request *request = &message->request;
     base_arena_reset(&session->arena);
-    if (message->kind == WIRE_PING) {
+    if (message->kind == WIRE_PING && base->node->machine->as_client.has_fast_pings) {
+        grpc_channel_probe(session->channel);
+    } else if (message->kind == WIRE_PING) {
         grpc_channel_ping(session->channel);
     } else if (request->kind == WIRE_WATCH_CREATE || request->kind == WIRE_WATCH_CANCEL ||
                request->kind == WIRE_WATCH_PROGRESS) {

@@ -26,7 +26,7 @@ struct server_session {
     uint16_t port;       /* 0: the server's own. */
     uint64_t timeout_ns; /* Of each request. */
     void *context;
-    /* Takes WIRE_WELCOME, WIRE_PONG, WIRE_RESPONSE and WIRE_WATCH. NULL means that the connection
+    /* Takes what a member sends to a client, from WIRE_WELCOME on. NULL means that the connection
      * is lost: nothing follows, and the owner closes the session later. Must not call the session. */
     void (*deliver)(void *context, const struct wire_message *message);
 };

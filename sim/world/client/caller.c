@@ -91,6 +91,7 @@ static void client_send(void *context, uint32_t endpoint, uint64_t connection,
         check_strayed(world->check, world->now_ns, member, machine->number);
     } else if (message->kind == WIRE_GOODBYE && is_told && !machine->as_client.is_hanging_up &&
                client_is_connected(machine->as_client.client, endpoint) &&
+               client_is_current(machine->as_client.client, endpoint, connection) &&
                world->now_ns > machine->as_client.notice_ns &&
                sim_hearing_is_in_time(machine, member, machine->as_client.ping_timeout_ns)) {
         check_deserted(world->check, world->now_ns, member, machine->number,
@@ -398,6 +399,7 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
         .keepalive_floor_ns = options->keepalive_floor_ns,
         .keepalive_idle = options->keepalive_idle,
         .redial_max_ns = options->reconnect_ns,
+        .send_bytes_max = options->send_bytes_max,
         .renews_in_turn = options->renews_in_turn,
     };
     memcpy(machine->as_client.ports, options->ports, sizeof options->ports);
@@ -411,6 +413,8 @@ sim_machine_number sim_client_new(struct sim_world *world, const struct sim_clie
     machine->as_client.made_ns = world->now_ns;
     machine->as_client.ping_timeout_ns =
         config.keepalive_timeout_ns != 0 ? config.keepalive_timeout_ns : UINT64_MAX;
+    machine->as_client.has_fast_pings =
+        options->keepalive_floor_ns != 0 && options->keepalive_every_ns < SIM_GRPC_KEEPALIVE_MIN_NS;
     machine->as_client.client_host = (struct client_host){
         .context = machine,
         .random = client_random,

@@ -193,7 +193,8 @@ void sim_reach_look(struct sim_world *world)
             const struct sim_machine *machine = world->machines[number];
             uint64_t patience_ns = reply_bound(machine);
             check_working(world->check, world->now_ns, number, machine->is_leaving ? 0 : patience_ns);
-            check_leaving(world->check, world->now_ns, number, machine->is_leaving ? patience_ns : 0);
+            /* A member may wait for its clients, and then as long for its successor. */
+            check_leaving(world->check, world->now_ns, number, machine->is_leaving ? 2 * patience_ns : 0);
         }
     }
     if (untold >> CHECK_CATCH_UP & 1) {

@@ -206,7 +206,9 @@ static bool maybe_retransmit(struct sim_machine *machine, struct sim_frame *fram
 /* A reply uses the connection of its query, so it never reaches a later incarnation. */
 static bool is_for_earlier_incarnation(const struct sim_machine *machine, const struct sim_frame *frame)
 {
-    return frame->message && frame->message->kind == WIRE_PEER_ANSWER && frame->connection != 0 &&
+    bool is_answer = frame->message &&
+                     (frame->message->kind == WIRE_PEER_ANSWER || frame->message->kind == WIRE_LEASE_ANSWER);
+    return is_answer && frame->connection != 0 &&
            frame->connection >> SIM_QUESTION_BITS != (machine->life & SIM_LIFE_MASK);
 }
 

@@ -19,8 +19,8 @@
  * what clients have sent to it comes again until it is back. Corruption flips one
  * to three bits of the encoded frame; the receiver's checksum refuses it, which loses
  * a datagram and breaks a stream, as does a full queue. What is kept: nothing is
- * delivered that was not sent, and nothing is altered. With the option `tcp`, everything is a
- * stream, and retransmission.c decides what cuts, loss and corruption do to it.
+ * delivered that was not sent, and nothing is altered. With `tcp`, the default, retransmission.c
+ * decides instead what cuts, loss and corruption do. Raft's messages can still come twice or overtake.
  *
  * Draws come from the sender's stream, two for each frame, whatever the
  * options: switching a fault off moves nothing else. Corruption has a stream of its
@@ -270,6 +270,41 @@ static uint32_t stream_cuts(const struct sim_world *world, uint32_t client, uint
     return sim_link_of(world, client, member)->cuts + sim_link_of(world, member, client)->cuts;
 }
 
+uint32_t *sim_stream_cuts(struct sim_link *link, uint64_t connection)
+{
+    if (link->stream == connection) {
+        return &link->stream_cuts;
+    }
+    if (link->old_stream == connection) {
+        return &link->old_stream_cuts;
+    }
+    return NULL;
+}
+
+/* Records which connections a client has to a member. */
+static void follow_stream(struct sim_world *world, struct sim_link *link, const struct sim_frame *frame)
+{
+    if (frame->message->kind == WIRE_GOODBYE && sim_is_member(world->machines[frame->from])) {
+        struct sim_link *from_client = sim_link_of(world, frame->to, frame->from);
+        from_client->is_draining |= from_client->stream == frame->connection;
+    }
+    if (frame->message->kind != WIRE_HELLO) {
+        return;
+    }
+
+    if (link->stream != frame->connection) {
+        if (link->is_draining) {
+            link->old_stream = link->stream;
+            link->old_stream_cuts = link->stream_cuts;
+        }
+        link->is_draining = false;
+        link->hello_count = 0;
+    }
+    link->stream = frame->connection;
+    link->stream_cuts = stream_cuts(world, frame->from, frame->to);
+    link->hello_count++;
+}
+
 bool sim_stream_is_whole(const struct sim_world *world, uint32_t client, uint32_t member)
 {
     return sim_link_of(world, client, member)->stream_cuts == stream_cuts(world, client, member);
@@ -308,15 +343,8 @@ void sim_network_travel(struct sim_world *world, struct sim_link *link, struct s
         return;
     }
     uint64_t arrival_ns = left_ns + latency_ns;
-    if (sim_retransmission_is_on(world)) {
-        if (departure == SIM_DEPARTS_AHEAD) {
-            push_ahead(world, link, frame, arrival_ns);
-        } else {
-            push(world, link, frame, arrival_ns, false);
-        }
-        return;
-    }
-    bool is_lost = ppm_of(draw, 0, options->loss_ppm);
+    bool is_lossless = sim_retransmission_is_on(world); /* retransmission.c applies loss and corruption. */
+    bool is_lost = !is_lossless && ppm_of(draw, 0, options->loss_ppm);
     bool is_doubled = frame->is_datagram && ppm_of(draw, 20, options->duplicate_ppm);
     bool overtakes = frame->is_datagram && ppm_of(draw, 40, options->reorder_ppm);
     if (is_lost) {
@@ -339,8 +367,9 @@ void sim_network_travel(struct sim_world *world, struct sim_link *link, struct s
                    ? packet_new(world, frame->from, frame->to, sim_packet_bytes(frame))
                    : sim_frame_new(world, frame->from, frame->to, frame->connection, frame->message);
         twin->cuts = frame->cuts;
+        twin->met_cut = frame->met_cut;
     }
-    if (options->corrupt_ppm > 0 && !frame->is_reset &&
+    if (!is_lossless && options->corrupt_ppm > 0 && !frame->is_reset &&
         sim_random_ppm(&world->machines[frame->from]->random_corrupt, options->corrupt_ppm)) {
         befall(world, SIM_FRAME_CORRUPT, frame);
         frame = corrupted(world, frame);
@@ -382,9 +411,8 @@ void sim_network_route(struct sim_world *world, struct sim_frame *frame, uint64_
     struct sim_link *link = sim_link_of(world, frame->from, frame->to);
     const struct sim_link_options *options = sim_options_of(world, link);
     frame->cuts = link->cuts;
-    if (frame->message && frame->message->kind == WIRE_HELLO) {
-        link->stream = frame->connection;
-        link->stream_cuts = stream_cuts(world, frame->from, frame->to);
+    if (frame->message) {
+        follow_stream(world, link, frame);
     }
     if (link->is_cut && sim_retransmission_is_on(world)) {
         befall(world, SIM_FRAME_SEVER, frame);
@@ -417,12 +445,13 @@ static bool is_broken(const struct sim_world *world, const struct sim_frame *fra
     bool is_from_client = !sim_is_member(world->machines[frame->from]);
     uint32_t client = is_from_client ? frame->from : frame->to;
     uint32_t member = is_from_client ? frame->to : frame->from;
-    const struct sim_link *link = sim_link_of(world, client, member);
-    if (link->stream != frame->connection) {
+    struct sim_link *link = sim_link_of(world, client, member);
+    const uint32_t *cuts = sim_stream_cuts(link, frame->connection);
+    if (!cuts) {
         /* It has opened another since, and its last word on this one may be lost. */
         return link->stream != 0 && !sim_is_member(world->machines[frame->to]);
     }
-    return link->stream_cuts != stream_cuts(world, client, member);
+    return *cuts != stream_cuts(world, client, member);
 }
 
 bool sim_stream_arrive(struct sim_world *world, struct sim_frame *frame)

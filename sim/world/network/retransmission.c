@@ -26,13 +26,17 @@
 #include "sim/base/tcp_timers.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/network/flow_control.h"
+#include "sim/world/network/lease_connections.h"
 #include "sim/world/network/pipeline.h"
 #include "sim/world/network/sites.h"
 #include "sim/world/programs/processes.h"
 
 #include <assert.h>
 
-enum { HEADER_BYTES = 52 }; /* IPv4, and TCP with timestamps. */
+enum {
+    HEADER_BYTES = 52, /* IPv4, and TCP with timestamps. */
+    ARP_HELLOS = 3,    /* Linux gives up on a machine that answers no ARP request after 3 s, at the third SYN. */
+};
 
 /* etcd 3.5 has no read timeout, so TCP keepalive ends a silent connection, after nine probes. */
 #define KEEPALIVE_NS (SIM_KEEPALIVE_IDLE_NS + 9 * SIM_KEEPALIVE_INTERVAL_NS)
@@ -50,6 +54,7 @@ struct sim_stall {
     struct sim_machine *receiver;
     uint64_t connection;
     bool is_bulk;
+    bool is_of_lease; /* A forwarded call of a lease, or its answer. */
     uint32_t sender_life;
     uint32_t receiver_life;
 
@@ -165,6 +170,9 @@ static bool has_peer_connection(const struct sim_machine *sender, const struct s
                                 const struct sim_frame *frame)
 {
     const struct sim_world *world = sender->world;
+    if (sim_retransmission_is_on(world) && sim_is_lease_call(frame)) {
+        return true; /* See lease_connections.c. */
+    }
     if (!sim_retransmission_is_on(world) || !is_cut_either_way(sender, receiver)) {
         return receiver->is_powered;
     }
@@ -197,9 +205,9 @@ static bool is_closed(const struct sim_stall *stall)
         return true;
     }
     if (!are_peers(stall->sender, stall->receiver)) {
-        return client_link(stall)->stream != stall->connection;
+        return !sim_stream_cuts(client_link(stall), stall->connection);
     }
-    return stall->receiver->life != stall->receiver_life ||
+    return (stall->receiver->life != stall->receiver_life && !stall->is_of_lease) ||
            world->now_ns >= stall->progress_ns + sim_silence_limit_ns(world, stall->link);
 }
 
@@ -291,8 +299,8 @@ static void stall_free(struct sim_world *world, struct sim_stall *stall)
 static void abandon(struct sim_world *world, struct sim_stall *stall)
 {
     bool is_clients = !are_peers(stall->sender, stall->receiver);
-    if (is_clients && client_link(stall)->stream == stall->connection) {
-        client_link(stall)->stream_cuts--; /* sim_stream_arrive turns its next frame into a reset. */
+    if (is_clients && sim_stream_cuts(client_link(stall), stall->connection)) {
+        --*sim_stream_cuts(client_link(stall), stall->connection); /* sim_stream_arrive turns its next frame into a reset. */
     }
     disturb(stall);
     stall_free(world, stall);
@@ -366,7 +374,13 @@ static bool resend(struct sim_world *world, struct sim_stall *stall)
             return false;
         }
         disturb(stall);
-        hand_over(stall->receiver, take_first(stall));
+        struct sim_frame *frame = take_first(stall);
+        if (stall->is_of_lease && stall->receiver->life != stall->receiver_life) {
+            sim_network_reset(world, frame->to, frame->from, frame->connection);
+            sim_frame_free(world, frame);
+        } else {
+            hand_over(stall->receiver, frame);
+        }
     }
     return true;
 }
@@ -454,18 +468,22 @@ static void on_acknowledgement(void *context)
     retransmit(stall->sender->world, stall);
 }
 
-/* ETIMEDOUT: the sender learns of it at once, and its peer not at all. */
+void sim_retransmission_refuse(struct sim_machine *sender, const struct sim_machine *receiver,
+                               uint64_t connection)
+{
+    if (sender->is_alive) {
+        struct sim_frame *reset =
+            sim_frame_new(sender->world, receiver->number, sender->number, connection, NULL);
+        sim_machine_input(sender, &(struct sim_work){.kind = SIM_WORK_FRAME, .frame = reset});
+    }
+}
+
+/* ETIMEDOUT */
 static void give_up(struct sim_world *world, struct sim_stall *stall)
 {
-    struct sim_machine *sender = stall->sender;
-    struct sim_frame *reset =
-        sim_frame_new(world, stall->receiver->number, sender->number, stall->connection, NULL);
+    const struct sim_stall ended = *stall;
     abandon(world, stall);
-    if (sender->is_alive) {
-        sim_machine_input(sender, &(struct sim_work){.kind = SIM_WORK_FRAME, .frame = reset});
-    } else {
-        sim_frame_free(world, reset);
-    }
+    sim_retransmission_refuse(ended.sender, ended.receiver, ended.connection);
 }
 
 static void on_timeout(void *context)
@@ -506,6 +524,7 @@ static struct sim_stall *stall_new(struct sim_world *world, struct sim_link *lin
         .receiver = world->machines[frame->to],
         .connection = frame->connection,
         .is_bulk = is_bulk(world, link, frame),
+        .is_of_lease = sim_is_lease_call(frame),
         .sender_life = world->machines[frame->from]->life,
         .receiver_life = world->machines[frame->to]->life,
         .progress_ns = world->now_ns,
@@ -564,6 +583,11 @@ static void transmit(struct sim_world *world, struct sim_stall *stall, struct si
     bool arrives =
         !frame->met_cut && packet_passes(sender, receiver, frame) && !is_oversized(world, link, frame);
     if (is_handshake(frame) && !arrives) {
+        bool is_unresolved = frame->message->kind == WIRE_HELLO && !receiver->is_powered &&
+                             link->stream == frame->connection && link->hello_count >= ARP_HELLOS;
+        if (is_unresolved) {
+            sim_retransmission_refuse(sender, receiver, frame->connection);
+        }
         sim_frame_free(world, frame);
         return;
     }
@@ -601,6 +625,9 @@ void sim_retransmission_arrive(struct sim_world *world, struct sim_frame *frame)
     assert(!frame->is_packet);
     struct sim_machine *sender = world->machines[frame->from];
     struct sim_machine *receiver = world->machines[frame->to];
+    if (sim_retransmission_is_on(world) && sim_is_lease_call(frame) && !sim_lease_call_connect(world, frame)) {
+        return;
+    }
     if (frame->attempts > 0) { /* It has crossed the link before, and was set aside. */
         hand_over(receiver, frame);
         return;

@@ -42,6 +42,9 @@ uint64_t sim_silence_limit_ns(const struct sim_world *world, const struct sim_li
 void sim_retransmission_note_cut(struct sim_world *world, uint32_t from, uint32_t to);
 /* Takes a message that has reached the end of its link. It is delivered now, later or never. */
 void sim_retransmission_arrive(struct sim_world *world, struct sim_frame *frame);
+/* Ends a connection in the sender's kernel: the sender learns of it at once, and its peer not at all. */
+void sim_retransmission_refuse(struct sim_machine *sender, const struct sim_machine *receiver,
+                               uint64_t connection);
 /* The latest time at which a connection that has timed out next retransmits to a reachable machine, or at which a
  * stream replaces a pipeline with a backlog; 0 if there is neither. No system can recover sooner, so deadlines count from then. */
 uint64_t sim_retransmission_latest_ns(const struct sim_world *world);

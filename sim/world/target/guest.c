@@ -135,6 +135,7 @@ static void receive(struct sim_machine *machine, uint64_t now_ns, uint64_t conne
 
 static void peer_unreachable(struct sim_machine *machine, uint64_t now_ns, raft_id peer)
 {
+    member_unreachable(machine->as_member.member, now_ns, peer);
     guest_unreachable(machine->as_member.guest, now_ns, peer);
 }
 

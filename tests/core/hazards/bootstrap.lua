@@ -13,6 +13,7 @@ scenario "hazard: the old token after a partial wipe" {
   -- committed, or a leader without what was committed: which comes first is a matter of
   -- chance. None passes unseen.
   shows = { "vote", "election", "completeness", "log-matching", "state-machine" },
+  network = { tcp = false },
   run = function(c)
     c:bootstrap { only = { 1, 2 } }
     c:await_leader { within = 10*s }
@@ -38,6 +39,7 @@ scenario "no hazard: a new token after a partial wipe" {
   cluster = { members = 3, start = "none" },
   -- The first cluster's write is lost, because both of its members are wiped.
   checks = { durability = false },
+  network = { tcp = false },
   run = function(c)
     c:bootstrap { only = { 1, 2 }, token = "first" }
     c:await_leader { within = 10*s }
@@ -64,6 +66,7 @@ scenario "no hazard: a new token after a partial wipe" {
 scenario "a member whose first words are lost serves in the end" {
   tags = { "bootstrap", "network" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     for i = 1, 2 do c:cut(c[3], c[i]) end
     c:await_leader { within = 20*s }

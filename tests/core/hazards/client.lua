@@ -4,6 +4,7 @@
 scenario "client: a lease that was granted late is kept alive" {
   tags = { "client", "lease" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     -- The first call of a run waits for the first election.
     local cli = c:client()
@@ -21,6 +22,7 @@ for renew, kept in pairs { stream = 8, turn = 12 } do
   scenario("client: leases while a follower hangs, renewed by " .. renew) {
     tags = { "client", "lease", "pause" }, seeds = 50,
     cluster = { members = 3 },
+    network = { tcp = false },
     run = function(c)
       c:await_leader { within = 10*s }
       local probe = c:client { endpoints = { c:leader() } }
@@ -45,6 +47,7 @@ end
 scenario "client: pings notice a member that hangs after ten seconds" {
   tags = { "client", "pause" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local follower = c:followers()[1]
@@ -70,6 +73,7 @@ scenario "client: pings notice a member that hangs after ten seconds" {
 scenario "client: a member that was away for long is found late" {
   tags = { "client", "crash" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local follower = c:followers()[1]
@@ -93,6 +97,7 @@ scenario "client: a member that was away for long is found late" {
 scenario "client: a watch may ask for a leader" {
   tags = { "client", "watch", "partition" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local follower = c:followers()[1]
@@ -121,6 +126,7 @@ scenario "client: a write that was dropped is reported, and not made" {
   needs = { "model" },
   tags = { "client", "transfer" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local cli = c:client { endpoints = { leader } }
@@ -144,6 +150,7 @@ scenario "client: a write that was dropped is reported, and not made" {
 scenario "client: endpoints follow the membership" {
   tags = { "client", "membership" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local before = c:members()
@@ -168,6 +175,7 @@ scenario "client: a member returns at another address" {
   needs = { "model" },
   tags = { "client", "membership" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local m = c:followers()[1]
@@ -193,6 +201,7 @@ scenario "client: a member returns at another address" {
 scenario "network: messages that were held arrive after an election" {
   tags = { "network", "partition" }, seeds = 50,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local old, others, load = c:leader(), c:followers(), c:load { clients = 4, rate = 200 }
@@ -213,6 +222,7 @@ scenario "network: messages that were held arrive after an election" {
 scenario "election: one leads, and whoever comes next has a later revision" {
   tags = { "client", "lock", "lease" }, seeds = 50,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local leading, terms = 0, {}
@@ -244,6 +254,7 @@ scenario "election: one leads, and whoever comes next has a later revision" {
 scenario "election: what the leader says can be read and changed" {
   tags = { "client" }, seeds = 5,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local first, second, reader = c:client(), c:client(), c:client()

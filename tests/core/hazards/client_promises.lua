@@ -2,6 +2,7 @@
 
 scenario "client: a retried read ends by its deadline" {
   seeds = 5,
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local cli = c:client { timeout = 3*s }
@@ -17,6 +18,7 @@ scenario "client: a retried read ends by its deadline" {
 
 scenario "lock: a timed-out attempt keeps its lease alive" {
   seeds = 5,
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local cli, other = c:client(), c:client()
@@ -31,6 +33,7 @@ scenario "lock: a timed-out attempt keeps its lease alive" {
 
 scenario "lock: a holder that asks again stays ahead of waiters" {
   seeds = 5,
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local cli, other = c:client(), c:client()
@@ -45,6 +48,7 @@ scenario "lock: a holder that asks again stays ahead of waiters" {
 
 scenario "lock: a name that begins with another is a separate lock" {
   seeds = 5,
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     expect(c:client():lock("doorway"))

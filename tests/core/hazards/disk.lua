@@ -11,6 +11,7 @@ end
 scenario "disk: power of one member fails in a sync" {
   tags = { "disk", "power" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -33,6 +34,7 @@ scenario "disk: power of one member fails in a sync" {
 scenario "disk: power of a majority or of all members fails at once" {
   tags = { "disk", "power" }, seeds = 20,
   cluster = { members = 5 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -56,6 +58,7 @@ scenario "disk: power of a majority or of all members fails at once" {
 scenario "disk: a crash before every kind of step" {
   tags = { "disk", "crash" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -78,6 +81,7 @@ scenario "disk: a crash before every kind of step" {
 scenario "disk: power fails during elections" {
   tags = { "disk", "power", "election" }, seeds = 20,
   cluster = { members = 3, pre_vote = false },
+  network = { tcp = false },
   run = function(c)
     for round = 1, 8 do
       local hit
@@ -102,6 +106,7 @@ scenario "disk: power fails during elections" {
 scenario "disk: syncs fail on one member" {
   tags = { "disk", "error" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -121,6 +126,7 @@ scenario "disk: syncs fail on one member" {
 scenario "disk: one disk is full" {
   tags = { "disk", "full" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -142,6 +148,7 @@ scenario "disk: one disk is full, with room held ahead" {
   needs = { "model" },
   tags = { "disk", "full" }, seeds = 10,
   cluster = { members = 3, segment = 16*KiB, preallocate = 4*KiB },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -162,6 +169,7 @@ scenario "disk: one disk is full, with room held ahead" {
 scenario "disk: bits rot on one member" {
   tags = { "disk", "rot" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -185,6 +193,7 @@ scenario "disk: a tail is rewritten while the disk is slow" {
   tags = { "disk", "rewritten" }, seeds = 20,
   cluster = { members = 3, async_storage = true },
   disk = { sync = { 0.5*ms, 800*ms } },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 30*s }
     local cli = c:client()
@@ -214,6 +223,7 @@ scenario "disk: a tail is rewritten while the disk is slow" {
 scenario "disk: power fails while a segment is cut" {
   tags = { "disk", "segment" }, seeds = 20,
   cluster = { members = 3, segment = 4*KiB, snapshot_entries = 40, catchup_entries = 10 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -245,6 +255,7 @@ scenario "disk: power fails while a segment is cut" {
 scenario "disk: power fails on a single member" {
   tags = { "disk", "power", "single" }, seeds = 20,
   cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -262,6 +273,7 @@ scenario "disk: power fails on a single member" {
 scenario "disk: writes of one member are misdirected" {
   tags = { "disk", "misdirect" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 100, catchup_entries = 20 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -286,6 +298,7 @@ scenario "disk: a drive lies about sync" {
   tags = { "disk", "lie" }, seeds = 20,
   shows = { "commit", "persisted", "vote", "completeness", "durability" },
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local liar = choose(c:members())
@@ -310,6 +323,7 @@ for _, part in ipairs { "log", "data" } do
     needs = part == "data" and { "model" } or nil, -- Another core's store has no commits.
     cluster = { members = 3, commit_interval = 100*ms },
     disk = { log_apart = true },
+    network = { tcp = false },
     run = function(c)
       c:await_leader { within = 10*s }
       local l = work(c)
@@ -345,6 +359,7 @@ end
 scenario "disk: a long record is written in part, and the member restarts twice" {
   tags = { "disk", "error" }, seeds = 10,
   cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     local client, m = c:client { timeout = 1*s }, c[1]
     local function put(value) eventually(function() return (client:put("k", value)) end, { within = 10*s }) end

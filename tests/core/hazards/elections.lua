@@ -12,6 +12,7 @@ for _, rule in ipairs { "asked", "granted" } do
       candidate_timeout = { 0.3*s, 0.6*s }, vote_resets = rule,
     },
     checks = { progress = rule == "granted" }, -- The "asked" case demonstrates a loss of liveness.
+    network = { tcp = false },
     run = function(c)
       c:await_healthy { within = 10*s }
       local away = c:followers()[1]
@@ -38,7 +39,7 @@ for _, backoff in ipairs { 1, 2 } do
       members = 3, tick = 10*ms, pre_vote = false, check_quorum = false,
       election_spread = 20*ms, candidate_timeout = { 200*ms, 220*ms }, backoff = backoff,
     },
-    network = { latency = 15*ms },
+    network = { tcp = false, latency = 15*ms },
     run = function(c)
       local old = c:await_leader { within = 1*min }
       sleep(1*s)

@@ -2,6 +2,7 @@
 scenario "errors: each has its own" {
   tags = { "errors" }, seeds = 3,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -61,6 +62,7 @@ scenario "errors: too many requests" {
   needs = { "model" },
   tags = { "errors" }, seeds = 1,
   cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local cli = c:client { timeout = 200*ms }

@@ -54,6 +54,7 @@ for _, n in ipairs { 3, 5 } do
   scenario("lease: the leader falls behind while leases run out, n=" .. n) {
     tags = { "lease", "failover", "pause", "partition" }, seeds = 20,
     cluster = { members = n },
+    network = { tcp = false },
     run = function(c)
       c:await_leader { within = 10*s }
       holders(c, random(2, 4) * s)
@@ -76,6 +77,7 @@ end
 scenario "lease: clocks run fast, slow, stand still and jump" {
   tags = { "lease", "clock" }, seeds = 20,
   cluster = { members = 3 }, clock = { drift = 0.001 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     holders(c, random(2, 5) * s)
@@ -100,6 +102,7 @@ scenario "lease: clocks run fast, slow, stand still and jump" {
 scenario "lease: a member that applies late is asked at once" {
   tags = { "lease", "apply" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     leader:slow(10 ^ random(3, 5), "apply")
@@ -123,6 +126,7 @@ scenario "lease: a member that applies late is asked at once" {
 scenario "lease: leaders come and go faster than a long lease" {
   tags = { "lease", "checkpoint" }, seeds = 10,
   cluster = { members = 3, lease_checkpoint = true },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -149,6 +153,7 @@ scenario "lease: leaders come and go faster than a long lease" {
 scenario "lease: a long lease is renewed after it was written down" {
   tags = { "lease", "failover" }, seeds = 20, limit = 60*min,
   cluster = { members = 3, lease_checkpoint = true },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -174,6 +179,7 @@ scenario "lease: a long lease is renewed after it was written down" {
 scenario "lease: a new leader's leases came with a snapshot" {
   tags = { "lease", "snapshot" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 10, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     c:load { clients = 4, rate = 60, mix = { lease = 3, put = 1 }, keys = 20 }
@@ -202,6 +208,7 @@ scenario "lease: a new leader's leases came with a snapshot" {
 scenario "lease: many of all lengths" {
   tags = { "lease" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -227,6 +234,7 @@ scenario "lease: many of all lengths" {
 scenario "lease: revocations are lost on their way" {
   tags = { "lease", "partition" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -260,6 +268,7 @@ scenario "lease: revocations are lost on their way" {
 scenario "lease: a short one gets the least there is" {
   tags = { "lease" }, seeds = 5,
   cluster = { members = 3, election = 3*s },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 30*s }
     local cli = c:client()
@@ -290,6 +299,7 @@ for _, is_fenced in ipairs { true, false } do
     tags = { "lease", "slow" }, seeds = 20,
     cluster = { members = 3, lease_fencing = is_fenced },
     shows = not is_fenced and { "lease" } or nil,
+    network = { tcp = false },
     run = function(c)
       c:await_healthy { within = 20*s }
       for round = 1, 3 do
@@ -316,6 +326,7 @@ end
 scenario "lease: a keeper asks again, and somebody else" {
   tags = { "lease", "pause" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client { renew = "turn" }
@@ -333,6 +344,7 @@ scenario "lease: a keeper asks again, and somebody else" {
 scenario "lease: it tells which keys it has" {
   tags = { "lease" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client { endpoints = choose(c:members()) }

@@ -13,6 +13,7 @@ end
 scenario "lock: holders and waiters die, pause and are cut off" {
   tags = { "lock", "lease" }, seeds = 20, limit = 10*min,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     c:load { clients = 6, rate = 60, mix = { lock = 3, put = 1 }, keys = 50 }
@@ -53,7 +54,7 @@ scenario "lock: holders and waiters die, pause and are cut off" {
 scenario "lock: keepalives are answered late" {
   tags = { "lock", "lease", "pause" }, seeds = 20, limit = 10*min,
   cluster = { members = 3 },
-  network = { latency = { 10*ms, 150*ms } },
+  network = { tcp = false, latency = { 10*ms, 150*ms } },
   run = function(c)
     c:await_leader { within = 20*s }
     local clients = contenders(c, 5, function(cli)
@@ -88,6 +89,7 @@ scenario "lock: keepalives are answered late" {
 scenario "lock: a waiter's lease is revoked" {
   tags = { "lock", "lease" }, seeds = 20, limit = 10*min,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     for round = 1, 5 do
@@ -124,6 +126,7 @@ scenario "lock: a waiter's lease is revoked" {
 scenario "lock: only a fencing token keeps a sleeper out" {
   tags = { "lock" }, seeds = 10, limit = 10*min,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local sleeper, other = c:client(), c:client()

@@ -24,6 +24,7 @@ scenario "members come and go under load" {
   tags = { "hazards", "membership" },
   seeds = 40,
   cluster = common.small,
+  network = { tcp = false },
   run = function(c)
     local cli = c:client()
     c:load { clients = 4, rate = 100, mix = { put = 1, get = 1 } }
@@ -66,6 +67,7 @@ scenario "what does not fit is refused" {
   tags = { "hazards", "membership" },
   seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local cli = common.settled(c)
     local function refused(code, ok, err)
@@ -98,6 +100,7 @@ scenario "the leader of two is removed" {
   tags = { "hazards", "membership" },
   seeds = 40,
   cluster = { members = 2 },
+  network = { tcp = false },
   run = function(c)
     local cli = common.settled(c)
     local old = c:leader()
@@ -118,6 +121,7 @@ scenario "a change is inherited" {
   tags = { "hazards", "membership" },
   seeds = 40,
   cluster = { members = 5 },
+  network = { tcp = false },
   run = function(c)
     common.settled(c)
     local old = c:leader()
@@ -149,6 +153,7 @@ scenario "operators who do not wait for each other" {
   tags = { "hazards", "membership" },
   seeds = 60,
   cluster = common.small,
+  network = { tcp = false },
   run = function(c)
     c:load { clients = 2, rate = 50, mix = { put = 1 } }
     common.settle()
@@ -185,6 +190,7 @@ scenario "joint changes break in the middle" {
   tags = { "hazards", "membership" },
   seeds = 60,
   cluster = { members = 3, election = 500*ms, heartbeat = 50*ms, snapshot_entries = 5, catchup_entries = 3, max_learners = 4 },
+  network = { tcp = false },
   run = function(c)
     c:load { clients = 2, rate = 60, mix = { put = 1 } }
     common.settle()
@@ -229,6 +235,7 @@ scenario "a crash at every point of a change" {
   tags = { "hazards", "membership" },
   seeds = 120,
   cluster = common.small,
+  network = { tcp = false },
   run = function(c)
     local cli = common.settled(c)
     local point = choose {
@@ -270,6 +277,7 @@ scenario "changes on both sides of a partition" {
   tags = { "hazards", "membership", "partition" },
   seeds = 60,
   cluster = { members = 5, election = 500*ms, heartbeat = 50*ms },
+  network = { tcp = false },
   run = function(c)
     common.settle()
     local old = c:leader()
@@ -299,6 +307,7 @@ scenario "a wiped machine returns to its address" {
   tags = { "hazards", "membership" },
   seeds = 40,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local cli = common.settled(c)
     local m = c:followers()[1]
@@ -317,6 +326,7 @@ scenario "who is removed while away" {
   tags = { "hazards", "membership" },
   seeds = 40,
   cluster = { members = 4, election = 500*ms, heartbeat = 50*ms, learners = 0, max_learners = 2 },
+  network = { tcp = false },
   run = function(c)
     common.settled(c)
     local learner = c:add_member { learner = true }
@@ -339,7 +349,7 @@ scenario "churn" {
   tags = { "hazards", "membership" },
   seeds = 60,
   cluster = common.small,
-  network = { loss = 0.01, duplicate = 0.01, reorder = 0.02 },
+  network = { tcp = false, loss = 0.01, duplicate = 0.01, reorder = 0.02 },
   run = function(c)
     c:load { clients = 3, rate = 60, mix = { put = 2, get = 1, txn = 1 } }
     common.settle()

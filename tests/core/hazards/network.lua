@@ -16,7 +16,7 @@ end
 scenario "network: flipped bits never become another message" {
   tags = { "network", "corrupt" }, seeds = 50,
   cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10 },
-  network = { corrupt = 0.02 },
+  network = { tcp = false, corrupt = 0.02 },
   run = function(c)
     local load = work(c)
     sleep(2*s)
@@ -33,7 +33,7 @@ scenario "network: flipped bits never become another message" {
 scenario "network: what comes late by more than an election changes nothing" {
   tags = { "network", "reorder" }, seeds = 30,
   cluster = { members = 5, snapshot_entries = 30, catchup_entries = 5 },
-  network = { latency = lognormal(40*ms, 1.6), reorder = 0.5, duplicate = 0.3, loss = 0.02 },
+  network = { tcp = false, latency = lognormal(40*ms, 1.6), reorder = 0.5, duplicate = 0.3, loss = 0.02 },
   run = function(c)
     local load = work(c)
     for _ = 1, 4 do
@@ -50,7 +50,7 @@ scenario "network: what comes late by more than an election changes nothing" {
 scenario "network: a narrow link takes its time and stays in order" {
   tags = { "network", "bandwidth" }, seeds = 20,
   cluster = { members = 3 },
-  network = { latency = 1*ms, bandwidth = 1*MiB },
+  network = { tcp = false, latency = 1*ms, bandwidth = 1*MiB },
   run = function(c)
     c:await_healthy { within = 10*s }
     local cli, began = c:client(), now()
@@ -69,6 +69,7 @@ scenario "network: a narrow link takes its time and stays in order" {
 scenario "network: a watch knows when its stream was cut" {
   tags = { "network", "watch" }, seeds = 30,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local reader, writer = c:client { endpoints = { 1 } }, c:client { endpoints = { 2 } }
@@ -89,6 +90,7 @@ scenario "network: a watch knows when its stream was cut" {
 scenario "network: a reset after a cut comes before the next answer" {
   tags = { "network", "partition" }, seeds = 30,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local cli = c:client { endpoints = { 1 } }

@@ -8,6 +8,7 @@ end
 scenario "quota: full is said, reads and deletions go on, room is made" {
   tags = { "quota" }, seeds = 10,
   cluster = { members = 3, quota = 64*KiB, snapshot_entries = 50, catchup_entries = 10 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -59,6 +60,7 @@ scenario "quota: full is said, reads and deletions go on, room is made" {
 scenario "quota: an alarm comes with a snapshot" {
   tags = { "quota", "snapshot" }, seeds = 10,
   cluster = { members = 3, quota = 64*KiB, snapshot_entries = 20, catchup_entries = 2 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local m = choose(c:followers())
@@ -91,6 +93,7 @@ scenario "quota: an alarm comes with a snapshot" {
 scenario "quota: stores are compared under load and found equal" {
   tags = { "corrupt" }, seeds = 10,
   cluster = { members = 3, corrupt_check = 500*ms, snapshot_entries = 30, catchup_entries = 10 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     c:load { clients = 4, rate = 100, mix = { put = 2, delete = 1, lease = 2, txn = 1 }, keys = 20 }
@@ -114,6 +117,7 @@ scenario "quota: members would find a difference by themselves" {
   cluster = { members = 3, corrupt_check = 200*ms },
   -- Nothing may be lost. These checkers would report a mutant's wrong store before the members' own alarm does.
   checks = { store = false, history = false, durability = false, watch = false, progress = false },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     c:load { clients = 4, rate = 100, mix = { put = 3, delete = 1, lease = 2, txn = 1 }, keys = 20 }
@@ -132,6 +136,7 @@ scenario "quota: a member restored from another backup is found out" {
   tags = { "corrupt", "disaster" }, seeds = 10, tolerance = "lossy",
   cluster = { members = 3, corrupt_check = 500*ms },
   checks = { store = false, history = false, durability = false, watch = false, progress = false },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -163,6 +168,7 @@ scenario "quota: a member restored from another backup is found out" {
 scenario "quota: what was refused for want of space is there" {
   tags = { "quota" }, seeds = 10,
   cluster = { members = 3, quota = 256*KiB },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli, calls = c:client(), {}
@@ -188,6 +194,7 @@ scenario "quota: what was refused for want of space is there" {
 scenario "quota: a member that is defragmented answers nobody until it is done" {
   tags = { "quota", "defragmentation" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local cli = c:client { endpoints = { leader } }
@@ -219,6 +226,7 @@ for name, mode in pairs { ["by time"] = { compact_period = 1*min }, ["by number"
   scenario("store: compacted by itself, " .. name) {
     tags = { "compaction" }, seeds = 10,
     cluster = { members = 3, compact_period = mode.compact_period, compact_revisions = mode.compact_revisions },
+    network = { tcp = false },
     run = function(c)
       c:await_leader { within = 10*s }
       local cli = c:client()
@@ -255,6 +263,7 @@ for name, check in pairs { ["at its start"] = { initial_corrupt_check = true }, 
     tags = { "corrupt", "disaster" }, seeds = 10, tolerance = "lossy",
     cluster = { members = 3, initial_corrupt_check = check.initial_corrupt_check, compact_hash_check = check.compact_hash_check },
     checks = { store = false, history = false, durability = false, watch = false, progress = false },
+    network = { tcp = false },
     run = function(c)
       c:await_leader { within = 10*s }
       local cli = c:client()

@@ -52,7 +52,7 @@ for _, n in ipairs { 3, 4, 5 } do
     tags = { "raft", "tails" }, seeds = 40,
     cluster = { members = n, election = 300*ms, heartbeat = 50*ms, tick = 10*ms, pre_vote = false,
                 check_quorum = false, snapshot_entries = 60, catchup_entries = 20, max_inflight = 4, max_message = 1 },
-    network = { latency = { 0.5*ms, 10*ms }, loss = 0.02 },
+    network = { tcp = false, latency = { 0.5*ms, 10*ms }, loss = 0.02 },
     run = function(c)
       c:load { clients = 2, rate = 40, mix = { put = 2, get = 1 }, keys = 10 }
       tails(c, 8)
@@ -71,7 +71,7 @@ for _, options in ipairs {
     tags = { "raft", "network" }, seeds = 40,
     cluster = { members = 5, election = 200*ms, heartbeat = 40*ms, tick = 10*ms, pre_vote = options.pre_vote,
                 check_quorum = options.check_quorum, snapshot_entries = 30, catchup_entries = 5, max_inflight = 3 },
-    network = { latency = lognormal(10*ms, 1.3), loss = 0.1, duplicate = 0.2, reorder = 0.5 },
+    network = { tcp = false, latency = lognormal(10*ms, 1.3), loss = 0.1, duplicate = 0.2, reorder = 0.5 },
     run = function(c)
       c:load { clients = 3, rate = 60, mix = { put = 2, get = 1 }, keys = 10 }
       for round = 1, 6 do
@@ -103,7 +103,7 @@ scenario "raft: members return with old logs and high terms" {
   cluster = { members = 5, election = 300*ms, heartbeat = 50*ms, tick = 10*ms, snapshot_entries = 40,
               catchup_entries = 10, max_inflight = 2,
               member = { [1] = { pre_vote = false }, [2] = { pre_vote = false } } },
-  network = { latency = { 0.5*ms, 20*ms }, loss = 0.05, duplicate = 0.05 },
+  network = { tcp = false, latency = { 0.5*ms, 20*ms }, loss = 0.05, duplicate = 0.05 },
   run = function(c)
     c:load { clients = 2, rate = 50, mix = { put = 1 }, keys = 10 }
     for round = 1, 6 do
@@ -124,6 +124,7 @@ scenario "raft: members return with old logs and high terms" {
 scenario "raft: whole windows of appends are lost" {
   tags = { "raft", "window" }, seeds = 20,
   cluster = { members = 3, max_inflight = 2, election = 1*s },
+  network = { tcp = false },
   run = function(c)
     local old = c:await_leader { within = 10*s }
     c:load { clients = 4, rate = 100, mix = { put = 1 }, keys = 10 }
@@ -147,6 +148,7 @@ scenario "raft: whole windows of appends are lost" {
 scenario "raft: who alone has lost the leader does not bring it down" {
   tags = { "raft", "stickiness" }, seeds = 20,
   cluster = { members = pick { 3, 4, 5 }, election = 500*ms, heartbeat = 50*ms, pre_vote = random(2) == 1 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     c:load { clients = 1, rate = pick { 0.2, 20 }, mix = { put = 1 } }
@@ -164,6 +166,7 @@ scenario "raft: who alone has lost the leader does not bring it down" {
 scenario "raft: a term that nobody has heard of" {
   tags = { "raft", "terms" }, seeds = 20,
   cluster = { members = 3, election = 300*ms, heartbeat = 50*ms, check_quorum = false },
+  network = { tcp = false },
   run = function(c)
     local old = c:await_leader { within = 10*s }
     local secret, other = table.unpack(c:followers())

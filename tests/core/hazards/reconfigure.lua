@@ -7,6 +7,7 @@ scenario "the last word of a removed leader is lost at first" {
   tags = { "hazards", "membership" },
   seeds = 40,
   cluster = { members = 2 },
+  network = { tcp = false },
   run = function(c)
     local cli = common.settled(c)
     local old, other = c:leader(), c:followers()[1]
@@ -33,6 +34,7 @@ scenario "a joint change in a quiet cluster" {
   tags = { "hazards", "membership" },
   seeds = 20,
   cluster = { members = 4 },
+  network = { tcp = false },
   run = function(c)
     common.settle()
     local t = now()
@@ -53,6 +55,7 @@ scenario "the outgoing half is away" {
   tags = { "hazards", "membership", "partition" },
   seeds = 30,
   cluster = { members = 3, max_learners = 2 },
+  network = { tcp = false },
   run = function(c)
     local cli = c:client { timeout = 3*s }
     common.settle()
@@ -87,6 +90,7 @@ scenario "the outgoing half goes its own way" {
   tags = { "hazards", "membership", "partition", "read" },
   seeds = 30,
   cluster = { members = 3, max_learners = 2, election = 500*ms, heartbeat = 50*ms, check_quorum = false },
+  network = { tcp = false },
   run = function(c)
     common.settle()
     local fresh = c:change_members { learners = 2 }
@@ -125,6 +129,7 @@ scenario "a snapshot waits for its disk" {
   tags = { "hazards", "membership", "snapshot" },
   seeds = 30,
   cluster = { members = 3, snapshot_entries = 20, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     local cli = c:client()
     c:await_leader {}
@@ -153,6 +158,7 @@ scenario "leadership goes to whoever lags" {
   tags = { "hazards", "membership" },
   seeds = 30,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     common.settle()
     local leader, slow = c:leader(), c:followers()[1]
@@ -179,6 +185,7 @@ scenario "a machine comes and goes" {
   tags = { "hazards", "membership" },
   seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local cli = common.settled(c)
     local m = c[3]
@@ -198,6 +205,7 @@ scenario "learners from the beginning" {
   tags = { "hazards", "membership" },
   seeds = 20,
   cluster = { members = 3, learners = 2 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 20*s }
     -- Not before: while nobody served yet, a client may have reached the learners only,
@@ -223,6 +231,7 @@ scenario "ways to join wrongly" {
   tags = { "hazards", "membership", "bootstrap" },
   seeds = 20,
   cluster = { members = 4, start = "none" },
+  network = { tcp = false },
   run = function(c)
     c:bootstrap { only = { 1, 2, 3 }, member = { [1] = { peers = { 1, 2, 3 } }, [2] = { peers = { 1, 2, 3 } }, [3] = { peers = { 1, 2, 3 } } } }
     c:await_leader { within = 20*s }
@@ -251,6 +260,7 @@ scenario "whoever was promoted votes before it knows" {
   tags = { "hazards", "membership" },
   seeds = 20,
   cluster = { members = 2, election = 300*ms, heartbeat = 50*ms },
+  network = { tcp = false },
   run = function(c)
     local cli = c:client { timeout = 3*s }
     cli:put("a", "1")
@@ -282,6 +292,7 @@ scenario "whoever has just joined votes without a log" {
   tags = { "hazards", "membership" },
   seeds = 10,
   cluster = { members = 1, election = 300*ms, heartbeat = 50*ms },
+  network = { tcp = false },
   run = function(c)
     local cli = c:client { timeout = 3*s }
     expect(cli:put("a", "1"), "a single member accepts writes")

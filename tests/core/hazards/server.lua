@@ -5,6 +5,7 @@ scenario "server: who starts again without a quorum serves nobody" {
   needs = { "model" },
   tags = { "server", "restart" }, seeds = 10, tolerance = "exceeded",
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     expect(c:client():put("a", "1"))
@@ -28,6 +29,7 @@ scenario "server: what a timeout is called" {
   needs = { "model" },
   tags = { "server", "timeout" }, seeds = 10, tolerance = "exceeded",
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local function ask(m)
@@ -65,6 +67,7 @@ scenario "server: what a timeout is called" {
 scenario "server: transactions that are as old as their member" {
   tags = { "server", "txn" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local m = choose(c:followers())
@@ -87,6 +90,7 @@ scenario "server: a write is dropped while leadership is handed over" {
   needs = { "model" },
   tags = { "server", "transfer" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local cli = c:client { endpoints = { leader } }
@@ -109,6 +113,7 @@ scenario "server: nobody is added while one of three is down" {
   needs = { "model" },
   tags = { "server", "membership" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     sleep(6*s)
@@ -130,6 +135,7 @@ scenario "server: many leases end at once" {
   tags = { "server", "lease" }, seeds = 5,
   cluster = { members = 3 },
   disk = { sync = 100*ms },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local grants, cli = {}, c:client()
@@ -151,6 +157,7 @@ scenario "server: many leases end at once" {
 scenario "server: a leader loses its revocations, and leads again" {
   tags = { "server", "lease" }, seeds = 5,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local first = c:await_leader { within = 10*s }
     local grants, cli = {}, c:client { endpoints = first }
@@ -175,6 +182,7 @@ scenario "server: a member that lags refuses writes alone" {
   needs = { "model" },
   tags = { "server", "overload" }, seeds = 5,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local m = choose(c:followers())

@@ -15,6 +15,7 @@ end
 scenario "snapshot: a follower dies at each step of taking one in" {
   tags = { "snapshot", "crash" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 30, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -44,6 +45,7 @@ scenario "snapshot: a follower dies at each step of taking one in" {
 scenario "snapshot: the sender goes while it is on its way" {
   tags = { "snapshot", "leader" }, seeds = 20,
   cluster = { members = 5, snapshot_entries = 30, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -71,6 +73,7 @@ scenario "snapshot: the sender goes while it is on its way" {
 scenario "snapshot: two are under way and the network cuts them off" {
   tags = { "snapshot", "partition" }, seeds = 20,
   cluster = { members = 5, snapshot_entries = 30, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     work(c)
@@ -96,6 +99,7 @@ scenario "snapshot: two are under way and the network cuts them off" {
 scenario "snapshot: another one comes while one is being installed" {
   tags = { "snapshot", "disk", "failover" }, seeds = 20,
   cluster = { members = 5, election = 300*ms, heartbeat = 50*ms, snapshot_entries = 20, catchup_entries = 2 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -131,7 +135,7 @@ scenario "snapshot: another one comes while one is being installed" {
 scenario "snapshot: who was away catches up while the others write" {
   tags = { "snapshot", "network" }, seeds = 10,
   cluster = { members = 3, election = 300*ms, heartbeat = 50*ms, snapshot_entries = 40, catchup_entries = 10 },
-  network = { bandwidth = 128*KiB },
+  network = { tcp = false, bandwidth = 128*KiB },
   run = function(c)
     c:await_leader { within = 10*s }
     local away, up = choose(c:followers()), {}
@@ -154,6 +158,7 @@ for away, needs in pairs { [300] = false, [700] = true } do
     tags = { "snapshot" }, seeds = 10,
     needs = { "model" }, -- Another core keeps what it likes.
     cluster = { members = 3, catchup_entries = 500 },
+    network = { tcp = false },
     run = function(c)
       local leader = c:await_leader { within = 10*s }
       local cli, m, taken = c:client { endpoints = { leader } }, choose(c:followers()), false

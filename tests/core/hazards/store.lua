@@ -79,6 +79,7 @@ end
 scenario "store: whatever is asked" {
   tags = { "store", "txn" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 30, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     for _ = 1, 4 do

@@ -46,6 +46,7 @@ for _, n in ipairs { 3, 5 } do
   scenario("watch: members fail, lag and are sent snapshots, n=" .. n) {
     tags = { "watch", "failover", "snapshot", "compaction" }, seeds = 20,
     cluster = { members = n, snapshot_entries = 10, catchup_entries = 5, progress_notify = 200*ms },
+    network = { tcp = false },
     run = function(c)
       c:await_leader { within = 10*s }
       c:load { clients = 4, rate = 60, mix = { put = 3, delete = 2, txn = 1, watch = 2, lease = 1 }, keys = 20 }
@@ -70,6 +71,7 @@ end
 scenario "watch: a laggard is watched for the future" {
   tags = { "watch", "snapshot" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 10, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     c:load { clients = 2, rate = 80, mix = { put = 3, delete = 1 }, keys = 10 }
@@ -100,6 +102,7 @@ scenario "watch: a laggard is watched for the future" {
 scenario "watch: from the revision of a compaction on" {
   tags = { "watch", "compaction" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -126,7 +129,7 @@ scenario "watch: from the revision of a compaction on" {
 scenario "watch: receivers are slow, and catch up or are told" {
   tags = { "watch", "slow receiver", "compaction" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 200, catchup_entries = 50 },
-  network = { window = 8*KiB },
+  network = { tcp = false, window = 8*KiB },
   run = function(c)
     c:await_leader { within = 10*s }
     c:load { clients = 2, rate = 200, mix = { put = 3, delete = 1, txn = 1 }, keys = 10 }
@@ -177,6 +180,7 @@ scenario "watch: receivers are slow, and catch up or are told" {
 scenario "watch: batches too large for one message" {
   tags = { "watch", "fragment" }, seeds = 20,
   cluster = { members = 3, max_request = 2*KiB },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -220,6 +224,7 @@ scenario "watch: batches too large for one message" {
 scenario "watch: bookmarks of quiet watches" {
   tags = { "watch", "progress", "compaction" }, seeds = 20,
   cluster = { members = 3, progress_notify = 500*ms },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()
@@ -257,6 +262,7 @@ scenario "watch: bookmarks of quiet watches" {
 scenario "watch: a quiet cluster tells all the same" {
   tags = { "watch", "snapshot" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 10, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local m = choose(c:followers())
@@ -296,6 +302,7 @@ scenario "watch: a quiet cluster tells all the same" {
 scenario "watch: from far back, in more than one batch" {
   tags = { "watch" }, seeds = 5,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli = c:client()

@@ -2,6 +2,7 @@
 scenario "alarms: a member that is cut off does not deny one" {
   tags = { "quota", "partition" }, seeds = 10,
   cluster = { members = 3, quota = 64*KiB },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local alone = choose(c:members())

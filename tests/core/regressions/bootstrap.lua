@@ -5,6 +5,7 @@ scenario "bootstrap: nobody has a name before it has a log" {
   tags = { "bootstrap", "disk" }, seeds = 20,
   -- Whoever waits for its disk tells nobody anything.
   cluster = { members = 3, start = "none", async_storage = true },
+  network = { tcp = false },
   run = function(c)
     local slow = c[3]
     slow:disk { stall = 20*s }
@@ -26,6 +27,7 @@ scenario "bootstrap: votes are asked for while the first log is synced" {
   tags = { "bootstrap", "disk" }, seeds = 20,
   cluster = { members = 3 },
   disk = { sync = { 0.5*ms, 800*ms } },
+  network = { tcp = false },
   run = function(c) c:await_leader { within = 30*s } end,
 }
 
@@ -35,7 +37,7 @@ scenario "bootstrap: votes are asked for while the first log is synced" {
 scenario "bootstrap: who has just begun gives a leader that it hears all of its time" {
   tags = { "bootstrap", "election" }, seeds = 20,
   cluster = { members = 7, heartbeat = 50*ms, election = 1*s, pre_vote = false },
-  network = { latency = 0.1*ms },
+  network = { tcp = false, latency = 0.1*ms },
   run = function(c)
     c:await_healthy { within = 10*s }
     local leader, followers = c:leader(), c:followers()
@@ -61,6 +63,7 @@ scenario "bootstrap: who has just begun gives a leader that it hears all of its 
 scenario "bootstrap: whoever begins anew is of no cluster before it has found one" {
   tags = { "bootstrap" }, seeds = 2,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local m = choose(c:members())
@@ -91,6 +94,7 @@ for name, start in pairs {
 } do
   scenario("bootstrap: a member that joins " .. name .. " exits") {
     tags = { "bootstrap" }, seeds = 5, cluster = { members = 3, start = "none" },
+    network = { tcp = false },
     run = function(c)
       start(c)
       c:await_leader { within = 20*s }

@@ -58,6 +58,7 @@ end
 
 scenario "a checkpoint that is due during a failing transfer of leadership is repeated" {
   tags = { "regression", "lease" }, seeds = 5, cluster = cluster, limit = 20*min,
+  network = { tcp = false },
   run = function(c)
     local lease = grant_through_follower(c)
     sleep(INTERVAL - random(0.1, 0.8))
@@ -70,6 +71,7 @@ scenario "a checkpoint that is due during a failing transfer of leadership is re
 for _, outcome in ipairs { "applied", "dropped" } do
   scenario("checkpoints resume after an abandoned renewal, whose own checkpoint was " .. outcome) {
     tags = { "regression", "lease" }, seeds = 5, cluster = cluster, limit = 20*min,
+    network = { tcp = false },
     run = function(c)
       local lease, follower = grant_through_follower(c)
       sleep(INTERVAL + random(5, 100))
@@ -92,7 +94,7 @@ end
 scenario "a renewal is answered promptly, before, during and after a checkpoint" {
   tags = { "regression", "lease" }, seeds = 20, limit = 20*min,
   cluster = { members = choose { 1, 3, 3, 5 }, lease_checkpoint = true, lease_fencing = choose { true, false } },
-  network = { latency = choose { 200*us, 5*ms, 30*ms, 80*ms } },
+  network = { tcp = false, latency = choose { 200*us, 5*ms, 30*ms, 80*ms } },
   run = function(c)
     c:await_healthy()
     local leases = {}
@@ -114,6 +116,7 @@ scenario "a renewal is answered promptly, before, during and after a checkpoint"
 for _, role in ipairs { "leader", "follower" } do
   scenario("a renewal through the " .. role .. " survives an election while it waits for its checkpoint") {
     tags = { "regression", "lease" }, seeds = 5, cluster = cluster, limit = 20*min,
+    network = { tcp = false },
     run = function(c)
       c:await_healthy()
       local members = { leader = c:leader(), follower = c:followers()[1] }
@@ -138,6 +141,7 @@ end
 
 scenario "repeated and concurrent renewals share one checkpoint" {
   tags = { "regression", "lease" }, seeds = 5, cluster = cluster, limit = 20*min,
+  network = { tcp = false },
   run = function(c)
     local lease = grant_through_follower(c)
     sleep(INTERVAL + random(5, 100))

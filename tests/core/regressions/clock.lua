@@ -3,6 +3,7 @@
 scenario "clock: a tick may be longer than the machine is old" {
   tags = { "clock" }, seeds = 20, limit = 500*hour,
   cluster = { members = 3, heartbeat = 2*hour, election = 20*hour },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 100*hour }
     expect(c:client():put("k", "v"))
@@ -14,6 +15,7 @@ scenario "clock: a tick may be longer than the machine is old" {
 scenario "clock: a process that goes on has not waited for its leader twice" {
   tags = { "clock", "pause", "election" }, seeds = 50,
   cluster = { members = 3, election = 600*ms, heartbeat = 100*ms, pre_vote = false },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     c:load { clients = 1, rate = 5, mix = { put = 1 } }

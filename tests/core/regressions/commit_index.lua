@@ -8,6 +8,7 @@ end
 -- The victim logs two changes in one write, and a power loss tears off its end, which has the commit index.
 scenario "a power loss keeps two changes, but not their commit index" {
   seeds = 20, cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local leader, voter, victim = c[1], c[2], c[3] -- A new member takes its list of peers from the first.
@@ -38,6 +39,7 @@ scenario "a power loss keeps two changes, but not their commit index" {
 -- member could be elected, because it also refuses its vote.
 scenario "the leader fails, and the follower with the longer log has lost its commit index" {
   seeds = 20, cluster = { members = 3, strict_reconfig = false },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local leader, short, long = c:leader(), table.unpack(c:followers())
@@ -61,6 +63,7 @@ scenario "the leader fails, and the follower with the longer log has lost its co
 
 scenario "all members return after a blackout, and both followers have lost their commit index" {
   seeds = 20, cluster = { members = 3, strict_reconfig = false, async_storage = true },
+  network = { tcp = false },
   run = function(c)
     c:await_converged()
     local leader, followers = c:leader(), c:followers()
@@ -89,6 +92,7 @@ scenario "all members return after a blackout, and both followers have lost thei
 -- No write follows the removal, and in half of the seeds the power fails before an idle member's sync.
 scenario "the last member restarts after an acknowledged removal" {
   seeds = 20, cluster = { members = 2 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     sleep(6*s) -- etcd refuses a change until its peers have been connected for 5 s.
@@ -105,6 +109,7 @@ scenario "the last member restarts after an acknowledged removal" {
 
 scenario "two of three members return, after the fourth was removed" {
   seeds = 20, cluster = { members = 4 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     sleep(6*s)
@@ -122,6 +127,7 @@ scenario "two of three members return, after the fourth was removed" {
 -- The late member gets the founding entries one by one, and the first may name only itself.
 scenario "a founder starts late, as an existing member" {
   seeds = 20, cluster = { members = 3, start = "none", max_message = 64 },
+  network = { tcp = false },
   run = function(c)
     local late = choose(c:members())
     local others = {}
@@ -138,6 +144,7 @@ scenario "a founder starts late, as an existing member" {
 
 scenario "a deposed leader proposes a change beyond one that its successor has committed" {
   seeds = 3, cluster = { check_quorum = false, strict_reconfig = false },
+  network = { tcp = false },
   run = function(c)
     c:await_converged()
     local deposed = c:leader()
@@ -158,7 +165,8 @@ scenario "a deposed leader proposes a change beyond one that its successor has c
 }
 
 scenario "a leader with a slow disk answers its own removal, although its peers already refuse it" {
-  seeds = 6, cluster = { async_storage = true, strict_reconfig = false },
+  seeds = 6, cluster = { async_storage = true, strict_reconfig = false, commit_interval = 0 },
+  network = { tcp = false },
   run = function(c)
     c:await_converged()
     local leader, began = c:leader(), now()

@@ -4,6 +4,7 @@
 scenario "the leader has the old timeouts and is cut off" {
   seeds = 5,
   cluster = { heartbeat = 500*ms, election = 5*s, member = { [3] = { heartbeat = 100*ms, election = 1*s } } },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     if c:leader() ~= c[3] then expect(c:move_leader(c[3])) end
@@ -17,6 +18,7 @@ scenario "the leader has the old timeouts and is cut off" {
 scenario "a short lease while one member has longer timeouts" {
   seeds = 3,
   cluster = { member = { [3] = { heartbeat = 500*ms, election = 5*s } } },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local cli = c:client { endpoints = { 1 } }
@@ -28,7 +30,7 @@ scenario "a short lease while one member has longer timeouts" {
 
 -- Connecting and writing through a follower takes 3.6 s, so some calls must time out.
 scenario "a deadline shorter than the path" {
-  seeds = 3, cluster = { heartbeat = 1*s, election = 10*s }, network = { latency = 450*ms },
+  seeds = 3, cluster = { heartbeat = 1*s, election = 10*s }, network = { tcp = false, latency = 450*ms },
   run = function(c)
     c:await_healthy()
     sleep(60*s)
@@ -38,7 +40,7 @@ scenario "a deadline shorter than the path" {
 
 -- Writes wait for a place in the pipeline.
 scenario "a narrow pipeline" {
-  seeds = 4, cluster = { max_inflight = 4, max_message = 4*KiB }, network = { latency = 20*ms },
+  seeds = 4, cluster = { max_inflight = 4, max_message = 4*KiB }, network = { tcp = false, latency = 20*ms },
   run = function(c)
     c:await_healthy()
     sleep(5*s)
@@ -50,6 +52,7 @@ scenario "a narrow pipeline" {
 -- Requests wait for the CPU.
 scenario "members on small boards" {
   seeds = 3, cpu = { request = 2*ms, message = 0.5*ms, entry = 0.5*ms },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     c:load { clients = 16 }
@@ -61,6 +64,7 @@ for _, change in ipairs { { "raised", 1*s, 5*s }, { "lowered", 5*s, 1*s } } do
   local verb, before, after = table.unpack(change)
   scenario("timeouts are " .. verb .. " member by member") {
     seeds = 5, cluster = { election = before, snapshot_entries = 5 }, arms = { "steady", "lease", "store" },
+    network = { tcp = false },
     run = function(c)
       for _, m in ipairs(c:members()) do
         c:await_healthy()
@@ -83,6 +87,7 @@ end
 
 scenario "a backup with a short lease is restored under a longer timeout" {
   seeds = 2, cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     local lease = c:client():grant(2)
     local backup = c:backup(c[1])
@@ -95,7 +100,7 @@ scenario "a backup with a short lease is restored under a longer timeout" {
 }
 
 scenario "a ping timeout shorter than the round trip" {
-  seeds = 3, cluster = { heartbeat = 500*ms, election = 5*s }, network = { latency = 100*ms },
+  seeds = 3, cluster = { heartbeat = 500*ms, election = 5*s }, network = { tcp = false, latency = 100*ms },
   run = function(c)
     local cli = c:client { keepalive = { every = 1*s, least = 1*s, timeout = 100*ms }, reconnect = 1*s }
     for _ = 1, 20 do
@@ -107,6 +112,7 @@ scenario "a ping timeout shorter than the round trip" {
 
 scenario "a run ends with a minute of queued requests" {
   seeds = 2, cluster = { members = 1, election = 300*ms }, cpu = { request = 50*ms },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     c:load { rate = 300 }
@@ -116,6 +122,7 @@ scenario "a run ends with a minute of queued requests" {
 
 scenario "clients saturate a slow CPU" {
   seeds = 3, cpu = { request = 50*ms, message = 2*ms, entry = 5*ms },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     sleep(10*s)

@@ -2,6 +2,7 @@
 scenario "cost: a joint change of the membership is an operator's action" {
   tags = { "cost", "membership" }, seeds = 3,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     sleep(6*s) -- Wait until the members count as healthy.
@@ -16,7 +17,7 @@ scenario "cost: a joint change of the membership is an operator's action" {
 scenario "cost: whoever hung is sent what it lacks once" {
   tags = { "cost" }, seeds = 5,
   cluster = { members = 3, heartbeat = 100*ms, election = 1*s },
-  network = { latency = { 0.5*ms, 1*ms }, bandwidth = 10*MiB },
+  network = { tcp = false, latency = { 0.5*ms, 1*ms }, bandwidth = 10*MiB },
   run = function(c)
     local old = c:await_leader { within = 10*s }
     local rest = c:followers()

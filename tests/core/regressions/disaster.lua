@@ -7,6 +7,7 @@ scenario "disaster: a learner is backed up" {
   cluster = { members = 3, learners = 1 },
   -- The writes that the learner has not applied at its backup are lost.
   checks = { durability = false },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 20*s }
     c:load { clients = 3, rate = 100, mix = { put = 1, lease = 1 } }
@@ -32,6 +33,7 @@ scenario "disaster: clients go on over two restores" {
   cluster = { members = 3 },
   -- The writes that a backup's member has not applied yet are lost.
   checks = { durability = false },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 20*s }
     c:load { clients = 3, rate = 100, mix = everything }
@@ -56,6 +58,7 @@ scenario "disaster: clients go on with a survivor" {
   cluster = { members = 3, snapshot_entries = 30, catchup_entries = 5 },
   -- The last writes are lost, because the power fails before their commit index is synced.
   checks = { durability = false },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 20*s }
     c:load { clients = 3, rate = 100, mix = everything }
@@ -87,6 +90,7 @@ end
 scenario "a learner is forced to go on alone" {
   tags = { "disaster" }, seeds = 10,
   cluster = { members = 3, learners = 1 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 20*s }
     expect(c:client():grant(TTL))
@@ -104,6 +108,7 @@ scenario "a learner is forced to go on alone" {
 scenario "a forced cluster goes through the leases of the one before" {
   tags = { "disaster", "lease", "judges" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 20*s }
     local cli = c:client()
@@ -124,6 +129,7 @@ scenario "a forced cluster goes through the leases of the one before" {
 scenario "disaster: a survivor goes on alone from the middle of a change" {
   tags = { "disaster", "membership" }, seeds = 10,
   cluster = { members = 3, max_learners = 2 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     sleep(6*s)

@@ -4,6 +4,7 @@ local TTL = 20*s
 -- A single member loses its quorum by adding a member that never starts. Forcing a new cluster is the usual repair.
 scenario "a cluster is forced after a mistaken addition" {
   seeds = 20, cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     expect(c:client():grant(TTL))
@@ -19,6 +20,7 @@ scenario "a cluster is forced after a mistaken addition" {
 
 scenario "a cluster is forced with an uncommitted addition" {
   seeds = 20, cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     expect(c:client():grant(TTL))
     c:await_converged()
@@ -38,6 +40,7 @@ scenario "a cluster is forced with an uncommitted addition" {
 -- A member that joins later replays the entry that kept the survivor, and so does the survivor at each restart.
 scenario "the only survivor is a member that a joint change is removing" {
   seeds = 20, cluster = { members = 5, strict_reconfig = false },
+  network = { tcp = false },
   run = function(c)
     expect(c:client():grant(TTL))
     c:await_converged()
@@ -59,6 +62,7 @@ scenario "the only survivor is a member that a joint change is removing" {
 
 scenario "a sole voter that is forced keeps a write whose commit index it had not synced" {
   seeds = 10, cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     expect(c:client():put("k", "v"))
     sleep(100*ms)
@@ -71,6 +75,7 @@ scenario "a sole voter that is forced keeps a write whose commit index it had no
 -- Healing restarts that member, and the survivor cannot tell it to stop.
 scenario "the survivor has missed the addition of a member" {
   seeds = 5, cluster = { strict_reconfig = false },
+  network = { tcp = false },
   run = function(c)
     expect(c:client():grant(TTL))
     c:await_converged()
@@ -89,6 +94,7 @@ scenario "the survivor has missed the addition of a member" {
 -- A leader that lags logs the change without validating it, and every member rejects it when it is applied.
 scenario "a cluster is forced after a rejected joint change" {
   seeds = 6, cluster = { strict_reconfig = false },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local leader, first, second = c:leader(), table.unpack(c:followers())

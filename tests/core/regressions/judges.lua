@@ -5,7 +5,7 @@
 scenario "a late leader overwrites an entry that others have committed since" {
   tags = { "judges" }, seeds = 5,
   cluster = { members = 5, heartbeat = 50*ms, election = 300*ms, tick = 10*ms, pre_vote = false, check_quorum = false },
-  network = { latency = 1*ms },
+  network = { tcp = false, latency = 1*ms },
   run = function(c)
     c:await_healthy { within = 10*s }
     local old, followers = c:leader(), c:followers()
@@ -43,6 +43,7 @@ scenario "a late leader overwrites an entry that others have committed since" {
 scenario "a follower loses its disk at a busy moment" {
   tags = { "judges" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     c:load { clients = 10, rate = 1500, mix = { put = 1 } }
@@ -57,6 +58,7 @@ scenario "a follower loses its disk at a busy moment" {
 scenario "a drive of one follower lies about sync" {
   tags = { "judges" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local liar = choose(c:followers())
@@ -72,6 +74,7 @@ scenario "a drive of one follower lies about sync" {
 scenario "a follower comes back with an older copy of its directory" {
   tags = { "judges" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local follower = choose(c:followers())
@@ -89,7 +92,7 @@ scenario "a follower comes back with an older copy of its directory" {
 -- its holder expects.
 scenario "a lock passes on as its lease ends, by clocks that drift" {
   tags = { "judges" }, seeds = 20,
-  cluster = { members = 1 }, network = { latency = 10*us }, disk = { sync = 0 }, clock = { drift = 1000*ppm },
+  cluster = { members = 1 }, network = { tcp = false, latency = 10*us }, disk = { sync = 0 }, clock = { drift = 1000*ppm },
   run = function(c)
     c:await_healthy { within = 10*s }
     local holder, next_one = c:client(), c:client()
@@ -104,6 +107,7 @@ scenario "a lock passes on as its lease ends, by clocks that drift" {
 scenario "judges: a leader that applied late lets a lease live longer" {
   tags = { "judges", "lease" }, seeds = 20,
   cluster = { members = 3, election = 80*ms, heartbeat = 10*ms },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local others = c:client { endpoints = c:followers() }
@@ -121,6 +125,7 @@ scenario "judges: a leader that applied late lets a lease live longer" {
 scenario "a member that was of another cluster under the same id has changed over" {
   tags = { "judges", "bootstrap" }, seeds = 10,
   cluster = { members = 3, start = "none", token = "begun" },
+  network = { tcp = false },
   run = function(c)
     c:bootstrap { only = { 2 }, member = { [2] = { peers = { 1, 2, 3, "m4" } } } }
     c:bootstrap { only = { 1, 3 } }
@@ -146,6 +151,7 @@ scenario "judges: a large state takes its time on the way" {
   cluster = {
     members = 3, election = 300*ms, heartbeat = 50*ms, tick = 10*ms, snapshot_entries = 10, catchup_entries = 5,
   },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local m, value = choose(c:followers()), ("v"):rep(1*MiB)
@@ -166,7 +172,7 @@ scenario "judges: a large state takes its time on the way" {
 scenario "judges: whoever has stood in vain may keep its callers waiting, with a backoff" {
   tags = { "judges" }, seeds = 5,
   cluster = { members = 3, backoff = 8, pre_vote = false, check_quorum = false, heartbeat = 100*ms, election = 1*s },
-  network = { latency = { 0.1*ms, 1*ms } },
+  network = { tcp = false, latency = { 0.1*ms, 1*ms } },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local m = c:followers()[1]
@@ -183,6 +189,7 @@ scenario "judges: whoever has stood in vain may keep its callers waiting, with a
 scenario "judges: a client that is out of touch cannot say what it wants no more" {
   tags = { "judges", "watch" }, seeds = 20,
   cluster = { members = 3, heartbeat = 20*ms, election = 100*ms },
+  network = { tcp = false },
   run = function(c)
     local cli, watch = c:client { keepalive = { every = 1*s, timeout = 1*s, least = 1*s } }, nil
     spawn(function() watch = cli:watch("") end)
@@ -204,6 +211,7 @@ scenario "judges: a backup may know more than whatever was left of its cluster" 
   tags = { "judges" }, seeds = 2,
   -- Forcing the isolated member loses the writes that it missed, and the restore loses the forced cluster's write.
   checks = { durability = false },
+  network = { tcp = false },
   run = function(c)
     local behind, cli = choose(c:followers()), c:client { timeout = 5*s }
     cli:put("k", "1")
@@ -227,6 +235,7 @@ scenario "judges: a backup may know more than whatever was left of its cluster" 
 -- Found by swarm/everything.lua, seed 90000156 with sequence=full_disk.
 scenario "judges: a part of what found no room is on the disk all the same" {
   tags = { "judges", "disk" }, seeds = 20, cluster = { members = 3, max_message = 1 }, -- One entry at a time.
+  network = { tcp = false },
   run = function(c)
     local m = choose(c:followers())
     c:isolate(m)
@@ -245,6 +254,7 @@ scenario "judges: a part of what found no room is on the disk all the same" {
 -- has the old id and restarts at term 1.
 scenario "judges: a cluster that is restored under its old token is another one" {
   tags = { "judges" }, seeds = 5, cluster = { members = 3, token = "old" },
+  network = { tcp = false },
   run = function(c)
     local members = c:members()
     expect(c:client():grant(20*s))

@@ -4,6 +4,7 @@
 scenario "lease: what is not confirmed in time is not answered" {
   tags = { "lease" }, seeds = 5,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local other = c:followers()[1]
@@ -31,6 +32,7 @@ scenario "lease: a refused change of the membership promotes nobody" {
   tags = { "lease", "membership" }, seeds = 5,
   -- With storage that holds up the leader's ticks the stalls would cost it its leadership.
   cluster = { members = 3, election = 500*ms, heartbeat = 50*ms, async_storage = true },
+  network = { tcp = false },
   run = function(c)
     local cli, promoted = c:client(), {}
     at("promote", { every = 1 }, function(m) promoted[m.term] = (promoted[m.term] or 0) + 1 end)
@@ -62,6 +64,7 @@ end
 scenario "lease: a member hangs, and a client that keeps many asks others" {
   tags = { "lease", "pause" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli, leases = c:client { renew = "turn" }, {}
@@ -78,6 +81,7 @@ scenario "lease: a member hangs, and a client that keeps many asks others" {
 scenario "lease: a member hangs, and a client that reads besides asks others" {
   tags = { "lease", "pause" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local cli, ttl = c:client { renew = "turn" }, random(4, 6) * s
@@ -123,6 +127,7 @@ end
 scenario "lease: granted late, it is kept all the same" {
   tags = { "lease" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local cli = c:client { timeout = 1*min }
     local lease = granted_late(c, cli, 2*s)
@@ -137,6 +142,7 @@ scenario "lease: granted late, it is kept all the same" {
 scenario "lease: granted late, a lock is held by it for its time" {
   tags = { "lease", "lock" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local cli, other = c:client { timeout = 1*min }, c:client()
     local lease = granted_late(c, cli, 2*s)
@@ -154,6 +160,7 @@ scenario "lease: granted late, a lock is held by it for its time" {
 scenario "hundreds of leases expire at once on slow disks" {
   tags = { "judge" }, seeds = 3,
   cluster = { members = 3 }, disk = { sync = 200*ms },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local clients = {}
@@ -171,6 +178,7 @@ scenario "hundreds of leases expire at once on slow disks" {
 scenario "lease: who fails to hand over revokes soon after" {
   tags = { "regression", "lease" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local heir = c:followers()[1]
@@ -191,6 +199,7 @@ scenario "lease: who fails to hand over revokes soon after" {
 -- tries again. The time of the call began anew with each try, and where nothing was committed it had no end.
 scenario "lease: a renewal is answered though nothing is committed" {
   tags = { "lease" }, seeds = 5, tolerance = "exceeded", cluster = { members = 3, async_storage = true },
+  network = { tcp = false },
   run = function(c)
     local cli = c:client { endpoints = c:await_leader(), timeout = 1*min }
     local lease = cli:grant(5)
@@ -205,6 +214,7 @@ scenario "lease: a renewal is answered though nothing is committed" {
 scenario "lease: an operator revokes a lease that its client keeps" {
   tags = { "regression", "lease" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local cli, operator, kept = c:client(), c:client(), {}

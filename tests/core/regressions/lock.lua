@@ -8,7 +8,7 @@ end
 
 scenario "lock: a try that gives up leaves the lock to the next one with its lease" {
   tags = { "lock" }, seeds = 60,
-  cluster = { members = 3 }, network = { latency = { 1*ms, 10*ms } },
+  cluster = { members = 3 }, network = { tcp = false, latency = { 1*ms, 10*ms } },
   run = function(c)
     local x, y, z, lease, held = three(c)
     local again
@@ -26,6 +26,7 @@ scenario "lock: a try that gives up leaves the lock to the next one with its lea
 scenario "lock: a later try that gives up first takes nothing with it" {
   tags = { "lock" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local x, y, z, lease, held = three(c)
     local first, why
@@ -42,6 +43,7 @@ scenario "lock: a later try that gives up first takes nothing with it" {
 scenario "lock: who gives up leaves no key in the way of others" {
   tags = { "lock" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local x, y, z, lease, held = three(c)
     for i = 1, 3 do

@@ -4,6 +4,7 @@
 -- Without PreVote, the absent member raises its term. It asks only the old voters, so the new one never hears of that.
 scenario "the only possible leader is unknown to a candidate with a higher term" {
   seeds = 20, cluster = { members = 3, pre_vote = false, strict_reconfig = false },
+  network = { tcp = false },
   run = function(c)
     c:await_converged()
     local leader, absent, replaced = c:leader(), table.unpack(c:followers())

@@ -4,6 +4,7 @@
 scenario "membership: the second member joins behind a snapshot" {
   tags = { "membership", "snapshot" }, seeds = 20,
   cluster = { members = 1, snapshot_entries = 10, catchup_entries = 2 },
+  network = { tcp = false },
   run = function(c)
     local cli = c:client()
     for i = 1, 25 + random(10) do expect(cli:put("k" .. i, "v"), "a single member accepts writes") end
@@ -19,6 +20,7 @@ scenario "membership: the second member joins behind a snapshot" {
 scenario "membership: learners of a new cluster start again" {
   tags = { "membership", "learner" }, seeds = 20,
   cluster = { members = 1, learners = 2 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     for _, m in ipairs(c:members()) do
@@ -34,6 +36,7 @@ scenario "membership: learners of a new cluster start again" {
 scenario "membership: a member's new address is nobody's" {
   tags = { "membership", "update" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local m = choose(c:followers())
@@ -55,6 +58,7 @@ scenario "membership: a member's new address is nobody's" {
 scenario "membership: who leaves needs no snapshot" {
   tags = { "membership", "snapshot" }, seeds = 20,
   cluster = { members = 4, snapshot_entries = 50, catchup_entries = 5 },
+  network = { tcp = false },
   run = function(c)
     local cli = c:client()
     for i = 1, 60 do expect(cli:put("k" .. i, "v"), "the write succeeds") end
@@ -75,6 +79,7 @@ scenario "membership: who leaves needs no snapshot" {
 scenario "membership: the second member of a cluster whose first died before it answered" {
   tags = { "membership" }, seeds = 20,
   cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     local only = c:await_leader { within = 10*s }
     expect(c:client():put("k", "v"))
@@ -97,6 +102,7 @@ scenario "membership: the second member of a cluster whose first died before it 
 scenario "membership: a replaced machine asks a leader of the past" {
   tags = { "membership", "partition" }, seeds = 20,
   cluster = { members = 5, check_quorum = false },
+  network = { tcp = false },
   run = function(c)
     local old = c:await_leader { within = 10*s }
     c:isolate(old)
@@ -123,6 +129,7 @@ scenario "membership: a replaced machine asks a leader of the past" {
 scenario "membership: two join two at once" {
   tags = { "membership", "joint" }, seeds = 10,
   cluster = { members = 2, strict_reconfig = false },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     expect(c:change_members { add = 2 }, "the change succeeds")
@@ -137,6 +144,7 @@ scenario "membership: two join two at once" {
 scenario "membership: an answer to the process before" {
   tags = { "membership", "restart" }, seeds = 20,
   cluster = { members = 3, initial_corrupt_check = true },
+  network = { tcp = false },
   run = function(c)
     local asker, asked = c[1], c[3]
     at("bootstrap:raft", { member = asker, nth = 1 }, function() c:hold(asker, { asked }) end)
@@ -154,6 +162,7 @@ scenario "membership: an answer to the process before" {
 scenario "membership: a leader that has moved is told where it lives" {
   tags = { "membership", "address" }, seeds = 20, needs = { "model" },
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local m = c:await_leader { within = 10*s }
     m:move()
@@ -178,6 +187,7 @@ scenario "membership: a learner that is away is not promoted by a leader that la
   needs = { "model" },
   tags = { "membership", "learner" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local m = c:add_member { learner = true }
@@ -193,6 +203,7 @@ scenario "membership: a leader that lags adds nobody while a member is away" {
   needs = { "model" },
   tags = { "membership" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     sleep(6*s) -- Members count as healthy once they were connected for five seconds.
@@ -209,6 +220,7 @@ scenario "membership: an answer to an earlier life is nobody's" {
   needs = { "model" },
   tags = { "membership" }, seeds = 100,
   limit = 1*hour, cluster = { members = 3, max_learners = 4 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 30*s }
     sleep(6*s)
@@ -242,6 +254,7 @@ scenario "membership: an answer to an earlier life is nobody's" {
 scenario "membership: a learner that has slept does not say who is a member" {
   tags = { "membership" }, seeds = 10,
   cluster = { members = 1, max_learners = 2 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local first, learner = c[1], c:add_member { learner = true, within = 30*s }
@@ -268,6 +281,7 @@ scenario "membership: a learner that has slept does not say who is a member" {
 scenario "membership: a leader that is told to stop again stops no later" {
   tags = { "membership" }, seeds = 5,
   cluster = { members = 3, check_quorum = false },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local function lose(part)

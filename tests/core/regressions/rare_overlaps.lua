@@ -2,6 +2,7 @@
 
 scenario "a cluster is forced over a joint change that has ended" {
   tags = { "regression" }, seeds = 3, needs = { "model", "joint" }, cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     expect(c:change_members { learners = 1, start = false })
@@ -24,6 +25,7 @@ scenario "a cluster is forced over a joint change that has ended" {
 scenario "two renewals of a lease wait for one checkpoint" {
   tags = { "regression", "lease" }, seeds = 3, needs = { "model" },
   cluster = { members = 3, lease_checkpoint = true, lease_checkpoint_interval = 2*s },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local leader = c:leader()
@@ -48,6 +50,7 @@ scenario "two renewals of a lease wait for one checkpoint" {
 scenario "a renewal right after an election keeps the new leader's extension" {
   tags = { "regression", "lease" }, seeds = 3, needs = { "model" }, checks = { client = true },
   cluster = { members = 3, election = 3*s },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local lease = c:client():grant(10)

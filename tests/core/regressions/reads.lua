@@ -5,6 +5,7 @@
 scenario "reads: an answer to an earlier life confirms nothing" {
   tags = { "regression", "read" }, seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local follower = c:followers()[1]
@@ -35,6 +36,7 @@ scenario "reads: an answer to an earlier life confirms nothing" {
 scenario "reads: what comes during a defragmentation is answered after it" {
   tags = { "regression", "read" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local cli = c:client { endpoints = leader }

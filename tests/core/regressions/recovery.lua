@@ -22,6 +22,7 @@ end
 -- No later entry syncs the write's commit index.
 scenario "a survivor is forced after a blackout of an idle cluster" {
   seeds = 20,
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     expect(c:client():put("k", "v"))
@@ -36,6 +37,7 @@ scenario "a survivor is forced after a blackout of an idle cluster" {
 -- The process ends or stands still before it syncs the commit index, so only the kernel's write-back saves that.
 scenario "a survivor is forced that had not run for a minute before the blackout" {
   seeds = 30,
+  network = { tcp = false },
   run = function(c)
     local survivor = write_through_survivor(c)
     sleep(100*ms)
@@ -50,6 +52,7 @@ scenario "a survivor is forced that had not run for a minute before the blackout
 -- Up to release 0.11.0, the file had only its first eight bytes.
 scenario "a forced survivor opens the database of an earlier release" {
   seeds = 4, cluster = { commit_interval = 100*ms },
+  network = { tcp = false },
   run = function(c)
     local survivor = write_through_survivor(c)
     sleep(2*s)
@@ -64,6 +67,7 @@ scenario "a forced survivor opens the database of an earlier release" {
 -- The process ends before it syncs the commit index, and the power fails before the kernel's write-back.
 scenario "a forced survivor keeps what its database has committed" {
   seeds = 20, cluster = { commit_interval = 100*ms },
+  network = { tcp = false },
   run = function(c)
     local survivor = write_through_survivor(c)
     sleep(200*ms)
@@ -77,6 +81,7 @@ scenario "a forced survivor keeps what its database has committed" {
 -- Without a quorum, a restarted member applies its log only up to the stored commit index, which may lack the write.
 scenario "a survivor that restarts before it is forced keeps what its database has committed" {
   seeds = 20, cluster = { commit_interval = 100*ms },
+  network = { tcp = false },
   run = function(c)
     local survivor = write_through_survivor(c)
     sleep(200*ms)
@@ -115,6 +120,7 @@ scenario "any survivor keeps what it applied a second before the blackout" {
       snapshot_entries = choose { 4, 1000 }, catchup_entries = 1, max_message = choose { 1, 1*MiB },
     }
   end,
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local survivor, client = choose(c:members()), c:client { timeout = 1*s }
@@ -140,6 +146,7 @@ scenario "any survivor keeps what it applied a second before the blackout" {
 for _, recovery in ipairs { "restore", "forced restart" } do
   scenario("a renewed lease outlives a " .. recovery) {
     seeds = 20,
+    network = { tcp = false },
     run = function(c)
       c:await_healthy()
       local client = c:client { keepalive = { every = 10*s, timeout = 1*s } }

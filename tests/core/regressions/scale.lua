@@ -1,8 +1,9 @@
 -- The model with large values, many watches and many members.
 
 -- Probing the peers takes seconds, whatever the election timeout.
-scenario "seven members with short timeouts" {
-  seeds = 5, cluster = { members = 7, heartbeat = 30*ms, election = 150*ms },
+scenario "nine members with short timeouts" {
+  seeds = 5, cluster = { members = 9, heartbeat = 30*ms, election = 150*ms },
+  network = { tcp = false },
   run = function(c)
     c:await_leader()
     expect(now() < 2*s)
@@ -12,6 +13,7 @@ scenario "seven members with short timeouts" {
 -- The client recreates more watches at once than the link's queue holds.
 scenario "thousands of watches resume" {
   seeds = 1, cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local cli, watches = c:client(), {}
@@ -25,7 +27,7 @@ scenario "thousands of watches resume" {
 
 -- The entry takes 4 s per link, and heartbeats must pass it.
 scenario "one large value on thin links" {
-  seeds = 3, network = { latency = 20*ms, bandwidth = 250000 },
+  seeds = 3, network = { tcp = false, latency = 20*ms, bandwidth = 250000 },
   run = function(c)
     c:await_healthy()
     local leader = c:leader()
@@ -39,6 +41,7 @@ scenario "one large value on thin links" {
 -- The events are far larger than the initial flow-control window.
 scenario "a large value reaches a hundred watches" {
   seeds = 2,
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     sleep(8*s)
@@ -53,7 +56,7 @@ scenario "a large value reaches a hundred watches" {
 
 -- Each event of the busy key exceeds the initial window.
 scenario "a quiet watch beside a busy one" {
-  seeds = 6, cluster = { members = 1 }, network = { latency = { 58*ms, 62*ms } },
+  seeds = 6, cluster = { members = 1 }, network = { tcp = false, latency = { 58*ms, 62*ms } },
   run = function(c)
     c:await_healthy()
     sleep(8*s)
@@ -74,6 +77,7 @@ scenario "a quiet watch beside a busy one" {
 
 scenario "watches take turns on a saturated link" {
   seeds = 3, cluster = { members = 1 },
+  network = { tcp = false },
   run = function(c)
     local reader, writer = c:client(), c:client()
     for _ = 1, 3 do reader:watch("busy") end
@@ -89,11 +93,12 @@ scenario "watches take turns on a saturated link" {
 
 scenario "the default wait covers the bootstrap" {
   seeds = 3, cluster = { members = 5, heartbeat = 10*ms, election = 50*ms },
+  network = { tcp = false },
   run = function(c) c:await_healthy() end,
 }
 
 scenario "more requests at once than a link's queue holds" {
-  seeds = 2, cluster = { members = 1 }, network = { queue = 64 },
+  seeds = 2, cluster = { members = 1 }, network = { tcp = false, queue = 64 },
   run = function(c)
     local cli, calls = c:client(), {}
     for i = 1, 500 do calls[i] = cli:async("put", "k", i) end
@@ -102,7 +107,7 @@ scenario "more requests at once than a link's queue holds" {
 }
 
 scenario "a restarted follower receives a large entry on a thin link" {
-  seeds = 3, network = { bandwidth = 250000 },
+  seeds = 3, network = { tcp = false, bandwidth = 250000 },
   run = function(c)
     c:await_healthy()
     local leader, follower = c:leader(), c:followers()[1]

@@ -10,6 +10,7 @@ scenario "snapshot: nobody waits for one of a leader that is deposed" {
       [3] = { snapshot_entries = 20, catchup_entries = 1 },
     },
   },
+  network = { tcp = false },
   run = function(c)
     local cli, stale, behind = c:client { endpoints = { 1, 2 } }, c[1], c[3]
     if c:await_leader { within = 10*s } ~= stale then expect(c:move_leader(stale),
@@ -42,7 +43,7 @@ scenario "snapshot: nobody waits for one of a leader that is deposed" {
 scenario "snapshot: larger than a link's queue" {
   tags = { "snapshot", "network" }, seeds = 10,
   cluster = { members = 3, snapshot_entries = 20, catchup_entries = 1 },
-  network = { queue = 16 },
+  network = { tcp = false, queue = 16 },
   run = function(c)
     local cli, behind = c:client(), choose(c:members())
     c:await_leader { within = 10*s }
@@ -73,7 +74,7 @@ end
 scenario "snapshot: slower to send than the next ones are made" {
   tags = { "snapshot", "network" }, seeds = 10,
   cluster = { members = 3, snapshot_entries = 100, catchup_entries = 50 },
-  network = { bandwidth = 256*KiB },
+  network = { tcp = false, bandwidth = 256*KiB },
   run = function(c)
     local behind, announced = return_behind(c, 100, 8*KiB, 100), 0
     at("receive MsgSnap", { member = behind }, function() announced = announced + 1 end)
@@ -87,6 +88,7 @@ scenario "snapshot: slower to send than the next ones are made" {
 scenario "snapshot: over a link that brings a piece in ten seconds" {
   tags = { "snapshot", "network" }, seeds = 5,
   cluster = { members = 3, election = 5*s, heartbeat = 500*ms, snapshot_entries = 50, catchup_entries = 10 },
+  network = { tcp = false },
   run = function(c)
     local behind = return_behind(c, 80, 4*KiB, 2)
     for _, m in ipairs(c:members()) do
@@ -101,6 +103,7 @@ scenario "snapshot: over a link that brings a piece in ten seconds" {
 scenario "snapshot: slow to take in" {
   tags = { "snapshot", "disk" }, seeds = 10,
   cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10 },
+  network = { tcp = false },
   run = function(c)
     local behind, announced = return_behind(c, 300, 1*KiB, 20), 0
     behind:disk { sync = 3*s }
@@ -115,7 +118,7 @@ scenario "snapshot: slow to take in" {
 scenario "snapshot: pieces are lost on the way" {
   tags = { "snapshot", "partition" }, seeds = 20,
   cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10 },
-  network = { bandwidth = 1*MiB },
+  network = { tcp = false, bandwidth = 1*MiB },
   run = function(c)
     local behind, cut = return_behind(c, 100, 4*KiB, 20), false
     at("receive SnapshotChunk", { member = behind, nth = random(1, 6) }, function()
@@ -139,6 +142,7 @@ scenario "snapshot: pieces are lost on the way" {
 scenario "snapshot: more is written than is held" {
   tags = { "snapshot" }, seeds = 3,
   cluster = { members = 3, snapshot_entries = 10, catchup_entries = 1 },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 10*s }
     local behind, up = choose(c:followers()), {}
@@ -171,6 +175,7 @@ scenario "snapshot: more is written than is held" {
 scenario "snapshot: it comes while entries are written and others wait to be applied" {
   tags = { "snapshot", "pause" }, seeds = 60, limit = 10*min,
   cluster = { members = 3, snapshot_entries = 5, catchup_entries = 1, heartbeat = 200*ms, election = 2*s },
+  network = { tcp = false },
   run = function(c)
     c:await_leader { within = 20*s }
     c:load { clients = 3, rate = 30, mix = { put = 1 } }
@@ -194,6 +199,7 @@ scenario "snapshot: it comes while entries are written and others wait to be app
 scenario "snapshot: its answer is lost" {
   tags = { "snapshot", "network" }, seeds = 20,
   cluster = { members = 3, election = 100*ms, heartbeat = 10*ms, snapshot_entries = 20, catchup_entries = 1 },
+  network = { tcp = false },
   run = function(c)
     local cli, leader = c:client(), c:await_leader { within = 10*s }
     local behind = choose(c:followers())
@@ -219,6 +225,7 @@ scenario "snapshot: its answer is lost" {
 scenario "snapshot: who starts again gives the old log back" {
   tags = { "snapshot", "disk" }, seeds = 5, arms = checker_runs("thrift") and { "thrift" } or nil,
   cluster = { members = 3, snapshot_entries = 1000, segment = 16*KiB },
+  network = { tcp = false },
   run = function(c)
     local m = choose(c:members())
     c:await_leader { within = 10*s }
@@ -234,6 +241,7 @@ scenario "snapshot: who starts again gives the old log back" {
 scenario "snapshot: whoever finds its newest one damaged goes on from the one before" {
   tags = { "snapshot", "disk" }, seeds = 10,
   cluster = { members = 3, snapshot_entries = 50, catchup_entries = 5, segment = 4*KiB },
+  network = { tcp = false },
   run = function(c)
     local cli, m = c:client { timeout = 5*s }, choose(c:members())
     for i = 1, random(110, 250) do expect(cli:put("k" .. random(5), tostring(i))) end

@@ -1,7 +1,7 @@
 -- cli:watch() must not return before the watch is established, or it can miss the next write.
 scenario "watch: a write after cli:watch() is told" {
   tags = { "watch" }, seeds = 60,
-  cluster = { members = 3 }, network = { loss = 0.05 },
+  cluster = { members = 3 }, network = { tcp = false, loss = 0.05 },
   run = function(c)
     c:await_healthy { within = 10*s }
     local reader, writer = c:client(), c:client()
@@ -17,6 +17,7 @@ scenario "watch: a write after cli:watch() is told" {
 scenario "watch: a member that is away is watched when it returns" {
   tags = { "watch" }, seeds = 10,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
     local away = choose(c:followers())

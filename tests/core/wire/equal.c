@@ -221,7 +221,7 @@ bool test_message_equal(const struct wire_message *a, const struct wire_message 
     case WIRE_SNAPSHOT_CHUNK:
         return a->chunk.index == b->chunk.index && a->chunk.term == b->chunk.term &&
                a->chunk.offset == b->chunk.offset && a->chunk.last == b->chunk.last &&
-               base_bytes_equal(a->chunk.data, b->chunk.data);
+               a->chunk.file_bytes == b->chunk.file_bytes && base_bytes_equal(a->chunk.data, b->chunk.data);
     case WIRE_REFUSAL:
         return a->refusal.status == b->refusal.status && a->refusal.refused == b->refusal.refused &&
                a->refusal.intended == b->refusal.intended;

@@ -354,6 +354,7 @@ struct wire_message test_message(struct test_random *random, struct base_arena *
     } else if (kind == WIRE_SNAPSHOT_CHUNK) {
         made.chunk = (struct wire_chunk){.index = number(random), .last = coin(random)};
         made.chunk.offset = number(random);
+        made.chunk.file_bytes = number(random);
         made.chunk.term = number(random);
         made.chunk.data = bytes(random, arena);
     } else if (kind == WIRE_REFUSAL) {

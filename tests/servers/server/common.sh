@@ -19,5 +19,21 @@ fi
 # on_etcd STATUS PATTERN ARGUMENT…: like `gives`.
 on_etcd() { gives "$@" --server etcd --server-binary "$etcd"; }
 
+# Sets $etcd to a release of 3.5, with which the built-in core is compared, and fails if there is none. It looks at $etcd and
+# FAULTLINE_ETCD_VERSIONS. A deep test also tries to download one.
+prefer_etcd_3_5() {
+    downloaded=$root/build/servers/etcd@3.5.30/usr/bin/etcd
+    for attempt in look download; do
+        [ $attempt = look ] || { [ "${FAULTLINE_DEEP:-}" = 1 ] && sh "$root/scenarios/servers/download.sh" etcd@3.5.30; } || return
+        for binary in "$etcd" $(echo "${FAULTLINE_ETCD_VERSIONS:-}" | tr : ' ') "$downloaded"; do
+            if [ -x "$binary" ] && "$binary" --version | grep -q '^etcd Version: 3\.5\.'; then
+                etcd=$binary
+                return 0
+            fi
+        done
+    done
+    return 1
+}
+
 # write_case BODY [OPTIONS]: a scenario with one member, in case.lua.
 write_case() { echo "scenario 'case' { seeds = 1, cluster = { members = 1, ${2:-} }, run = function(c) $1 end }" >case.lua; }

@@ -4,8 +4,8 @@
  * silences its callbacks. Its code starts as a failure, so a stream that ends without a status never passes
  * for a success.
  *
- * After GOAWAY no stream can be opened. The channel disconnects once its unary calls have finished or passed their
- * deadlines, since a server that loses power meanwhile never ends them. It does not wait for streaming calls. */
+ * After GOAWAY no stream can be opened. Unless its owner handles that, the channel disconnects once its unary calls have
+ * finished or passed their deadlines, since a server that loses power meanwhile never ends them. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/servers/server/protocols/grpc.h"
@@ -55,7 +55,7 @@ struct grpc_channel {
     struct base_buffer unread; /* Received while paused. */
     bool is_ready;
     bool is_paused;
-    bool is_pinged;
+    bool is_probed;
     bool is_draining; /* The server has sent GOAWAY. */
 };
 
@@ -198,17 +198,30 @@ static int on_body(nghttp2_session *session, uint8_t flags, int32_t id, const ui
     return 0;
 }
 
+/* A server that stops gracefully sends two. */
+static void on_goaway(struct grpc_channel *channel, const nghttp2_goaway *goaway)
+{
+    const struct base_bytes reason = {goaway->opaque_data, goaway->opaque_data_len};
+    bool is_first = !channel->is_draining;
+    channel->is_draining = true;
+    if (is_first && channel->events.draining) {
+        channel->events.draining(channel->events.context, base_bytes_equal(reason, base_bytes_of("too_many_pings")));
+    }
+}
+
 static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *context)
 {
     struct grpc_channel *channel = context;
     if (frame->hd.type == NGHTTP2_SETTINGS && !channel->is_ready) {
         channel->is_ready = true;
         channel->events.ready(channel->events.context);
-    } else if (frame->hd.type == NGHTTP2_SETTINGS && channel->is_pinged) {
-        channel->is_pinged = false;
+    } else if (frame->hd.type == NGHTTP2_SETTINGS && channel->is_probed) {
+        channel->is_probed = false;
+        channel->events.pong(channel->events.context);
+    } else if (frame->hd.type == NGHTTP2_PING && (frame->hd.flags & NGHTTP2_FLAG_ACK) != 0) {
         channel->events.pong(channel->events.context);
     } else if (frame->hd.type == NGHTTP2_GOAWAY) {
-        channel->is_draining = true;
+        on_goaway(channel, &frame->goaway);
     } else if (frame->hd.type == NGHTTP2_HEADERS && (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0 &&
                nghttp2_session_get_stream_local_close(session, frame->hd.stream_id) == 0) {
         /* Trailers end a call even while the client's half is open. */
@@ -221,13 +234,16 @@ static int on_stream_close(nghttp2_session *session, int32_t id, uint32_t error,
 {
     struct grpc_channel *channel = context;
     struct grpc_stream *stream = nghttp2_session_get_stream_user_data(session, id);
-    (void)error;
     if (!stream) {
         return 0;
     }
     *stream->previous = stream->next;
     if (stream->next) {
         stream->next->previous = stream->previous;
+    }
+    /* libnghttp2 also reports this for a stream beyond the last one of a GOAWAY, and for one that it could not send. */
+    if (error == NGHTTP2_REFUSED_STREAM && stream->reply_bytes_max == 0) {
+        stream->code = GRPC_REFUSED;
     }
     if (is_http_error(stream) && stream->code == GRPC_NO_STATUS) {
         stream->code = code_of_http_status(stream->http_status);
@@ -284,8 +300,8 @@ void grpc_channel_flush(struct grpc_channel *channel)
         tls_send(channel->connection, base_buffer_view(&channel->outgoing));
         base_buffer_reset(&channel->outgoing);
     }
-    if (size < 0 || (channel->is_draining && !awaits_reply(channel)) ||
-        !nghttp2_session_want_read(channel->session)) {
+    bool is_drained = channel->is_draining && !channel->events.draining && !awaits_reply(channel);
+    if (size < 0 || is_drained || !nghttp2_session_want_read(channel->session)) {
         disconnect(channel);
     }
 }
@@ -362,11 +378,15 @@ void grpc_channel_pause(struct grpc_channel *channel, bool is_paused)
     }
 }
 
-/* An empty SETTINGS frame must be acknowledged like a PING. Unlike a PING it does not count
- * against the server's keepalive policy, so a scenario may choose any interval. */
 void grpc_channel_ping(struct grpc_channel *channel)
 {
-    channel->is_pinged = true;
+    (void)nghttp2_submit_ping(channel->session, NGHTTP2_FLAG_NONE, NULL);
+}
+
+/* An empty SETTINGS frame must be acknowledged like a PING, but does not count against the server's keepalive policy. */
+void grpc_channel_probe(struct grpc_channel *channel)
+{
+    channel->is_probed = true;
     (void)nghttp2_submit_settings(channel->session, NGHTTP2_FLAG_NONE, NULL, 0);
 }
 

@@ -9,6 +9,7 @@ struct grpc_channel;
 struct grpc_stream;
 
 enum grpc_code {
+    GRPC_REFUSED = -3,   /* The server has not processed the stream, so any call may be sent again. */
     GRPC_MALFORMED = -2, /* These two are no statuses, and only end a call with `reply_bytes_max`. */
     GRPC_NO_STATUS = -1,
     GRPC_OK = 0,
@@ -30,6 +31,9 @@ struct grpc_events {
     void *context;
     void (*ready)(void *context);
     void (*pong)(void *context);
+    /* The server has sent GOAWAY. Open streams go on until the channel is freed. If this is NULL, the channel is
+     * instead lost as soon as no unary call waits for its reply. */
+    void (*draining)(void *context, bool has_too_many_pings);
     void (*message)(void *call, struct base_bytes bytes);
     /* The stream is freed afterwards. */
     void (*finished)(void *call, int code, const char *text);
@@ -56,7 +60,9 @@ void grpc_channel_free(struct grpc_channel *channel);
 /* Sends what the functions below have queued. Not needed in a callback. */
 void grpc_channel_flush(struct grpc_channel *channel);
 void grpc_channel_pause(struct grpc_channel *channel, bool is_paused);
+/* A server limits how often it accepts a ping. A probe is answered in the same way, at any interval. */
 void grpc_channel_ping(struct grpc_channel *channel);
+void grpc_channel_probe(struct grpc_channel *channel);
 /* As linux_connection_set_timeout. Only for a channel that is not lost. */
 void grpc_channel_set_timeout(const struct grpc_channel *channel, uint64_t timeout_ns);
 
