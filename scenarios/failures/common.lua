@@ -14,6 +14,23 @@ function common.seeds(full, quick)
   return param("quick", false) and (quick or 2) or full
 end
 
+-- The longest time for which a connection stays silent after a cut. TCP doubles its timeout at each retransmission, so
+-- the pending timeout is at most the first one plus the length of the cut. Linux's timer wheel then rounds it up.
+---@param cut number the length of the cut
+---@return number
+function common.retransmission_wait(cut)
+  local FIRST_TIMEOUT = 250*ms -- 200 ms and a round trip, which can include a delayed acknowledgement.
+  local LONGEST_TIMEOUT, ROUNDING = 120*s, 8 / 63
+  return math.min(FIRST_TIMEOUT + cut, LONGEST_TIMEOUT) * (1 + ROUNDING)
+end
+
+-- Limits an idle period on a real server, whose idle members cost CPU time too. Three minutes outlast TCP's keepalive.
+---@param duration number
+---@return number
+function common.affordable(duration)
+  return offers("processes") and math.min(duration, 3*min) or duration
+end
+
 -- The load that every claim is proven under unless it says otherwise.
 function common.load(c, options)
   options = options or {}

@@ -57,7 +57,7 @@ for _, n in ipairs { 3, 5, 7 } do
       l:stop()
 
       -- One short of a quorum for however long: nothing happens.
-      local outage = choose { 1*s, 10*s, 1*min, 10*min, 1*hour }
+      local outage = common.affordable(choose { 1*s, 10*s, 1*min, 10*min, 1*hour })
       record("outage", outage)
       sleep(outage)
       expect(c:leader() == nil, "there is no leader")

@@ -1,9 +1,10 @@
 -- Network partitions. Only a side with a quorum commits. A leader without one steps down
--- and is replaced, and the smaller side catches up when the partition heals.
+-- and is replaced. After the partition heals, the smaller side catches up when TCP next retransmits.
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
 local common, guarantees = require "common", require "faultline.guarantees"
 local H, E, STEP_DOWN = common.H, common.E, guarantees.latest_step_down(common.E)
+local CATCH_UP = 1*s -- Once messages flow: a heartbeat, the search for the common prefix, and entries or a snapshot.
 
 -- Some of those who may fail, at least one.
 local function some_of_minority(c)
@@ -31,6 +32,7 @@ for _, n in ipairs { 3, 5, 7 } do
       local shape = choose { "both ways", "hears nothing", "is not heard" }
       local l = common.load(c, { endpoints = rest })
       sleep(random() * 500*ms)
+      local cut_at = now()
       if shape == "both ways" then
         c:partition(small, rest)
       else
@@ -65,23 +67,22 @@ for _, n in ipairs { 3, 5, 7 } do
       end
       local candidates = 0
       c:heal()
-      local t = now()
+      local t, silence = now(), common.retransmission_wait(now() - cut_at)
       at("role:candidate", {}, function() candidates = candidates + 1 end)
       eventually(function()
         for _, m in ipairs(small) do
           if m.leader ~= leader then return false end
         end
         return true
-      end, { within = 2*s })
+      end, { within = silence + H })
       record("adopted_after", now() - t)
-      expect(now() - t <= H + 20*ms, "the minority follows the leader within one heartbeat")
       l:stop()
       eventually(function()
         for _, m in ipairs(small) do
           if m.applied < leader.commit then return false end
         end
         return true
-      end, { within = 10*s })
+      end, { within = t + silence + CATCH_UP - now() })
       record("caught_up_after", now() - t)
       expect(candidates == 0 and guarantees.still_leads(c, leader, term), "healing causes no election")
       c:await_converged { within = 20*s }
@@ -160,13 +161,12 @@ for _, n in ipairs { 3, 5, 7 } do
       sleep(choose { 1*s, 10*s })
       local term = c:leader().term
       c:heal()
-      local healed = now()
-      -- Real peers wait for TCP's next retransmission, or reconnect after their read timeout of 5 s.
-      eventually(function() return old.leader == c:leader() end, { within = offers("processes") and 7*s or 1*s })
+      local healed, silence = now(), common.retransmission_wait(now() - t)
+      eventually(function() return old.leader == c:leader() end, { within = silence + H })
       record("adopted_after", now() - healed)
       sleep(1*s)
+      c:await_converged { within = silence + CATCH_UP }
       expect(c:leader().term == term, "healing causes no election")
-      c:await_converged { within = 20*s }
       local value = outside:get("minority")
       expect(value == nil or value == "never", "the old leader's write is discarded or applied intact")
     end,
@@ -191,6 +191,7 @@ for _, n in ipairs { 3, 5, 7 } do
       local snapshots = 0
       at("receive MsgSnap", {}, function() snapshots = snapshots + 1 end)
       c:partition(small, rest)
+      local cut_at = now()
       -- A tail that nobody else has.
       local tail = has_leader and random(20) or 0
       for i = 1, tail do inside:async("put", "tail" .. i, "never") end
@@ -198,7 +199,7 @@ for _, n in ipairs { 3, 5, 7 } do
       local l = common.load(c, { endpoints = rest, rate = choose { 20, 200 } })
       sleep(choose { 1*s, 3*s, 10*s })
       l:stop()
-      sleep(choose { 1*s, 1*min, 10*min })
+      sleep(common.affordable(choose { 1*s, 1*min, 10*min }))
       leader = c:leader()
       local term, elections = leader.term, 0
       local behind = 0
@@ -211,7 +212,7 @@ for _, n in ipairs { 3, 5, 7 } do
           if m.leader ~= leader or m.applied < leader.commit then return false end
         end
         return true
-      end, { within = 30*s })
+      end, { within = common.retransmission_wait(t - cut_at) + CATCH_UP })
       record("caught_up_after", now() - t)
       record("behind", behind)
       expect(guarantees.still_leads(c, leader, term), "healing changes neither leader nor term")
@@ -231,6 +232,13 @@ for _, n in ipairs { 3, 5, 7 } do
   }
 end
 
+-- Waits for TCP's retransmissions, an election that may have split votes, and the catch-up.
+---@param c faultline.cluster
+---@param cut number the length of the cut that has just healed
+local function await_recovery(c, cut)
+  c:await_converged { within = common.retransmission_wait(cut) + 10*E + CATCH_UP }
+end
+
 -- A half is not a majority: nobody leads, nothing commits, and nobody is to blame.
 scenario "an even split has no leader anywhere" {
   claims = { "partition.shapes" },
@@ -243,15 +251,14 @@ scenario "an even split has no leader anywhere" {
     sleep(1*s)
     local order = shuffle(c:members())
     c:partition({ order[1], order[2] }, { order[3], order[4] })
-    local last = 0
+    local cut_at, last = now(), 0
     for _, m in ipairs(c:members()) do last = math.max(last, m.last_index) end
     sleep(2*E + 500*ms)
     for _, m in ipairs(c:members()) do expect(m.role ~= "leader", "two of four members elect no leader") end
     sleep(10*s)
     for _, m in ipairs(c:members()) do expect(m.commit <= last, "nothing commits") end
     c:heal()
-    c:await_leader { within = 10*s }
-    c:await_converged { within = 20*s }
+    await_recovery(c, now() - cut_at)
   end,
 }
 
@@ -330,6 +337,7 @@ for _, name in ipairs { "quorum loss", "constrained election", "chain", "ring", 
       local leader = c:leader()
       local leaders = 0
       at("role:leader", {}, function() leaders = leaders + 1 end)
+      local cut_at = now()
       shape.cut(c, leader, choose(c:followers()))
       local t, last, longest = now(), now(), 0
       local highest = 0
@@ -349,8 +357,7 @@ for _, name in ipairs { "quorum loss", "constrained election", "chain", "ring", 
         expect(now() - last > 25*s, "the cluster makes no progress, as published")
       end
       c:heal()
-      c:await_leader { within = 30*s }
-      c:await_converged { within = 30*s }
+      await_recovery(c, now() - cut_at)
     end,
   }
 end
