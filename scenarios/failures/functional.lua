@@ -11,8 +11,10 @@ local failures = {
     inject = function(c, m) m:crash() end,
     recover = function(c, m) m:restart() end,
   },
-  -- Frames to and from peers vanish; connections do not notice.
+  -- Packets to and from peers vanish; connections do not notice. TCP later delivers the appends that the leader had in
+  -- flight, so a snapshot is needed only that many entries later.
   ["black-hole"] = {
+    in_flight = 512,
     inject = function(c, m) c:isolate(m) end,
     recover = function(c) c:heal() end,
   },
@@ -53,12 +55,12 @@ local targets = {
 -- members would need of its log.
 local lengths = {
   ["plain"] = function(c) sleep(3*s + random() * 5*s) end,
-  ["until a snapshot is needed"] = function(c, failed)
+  ["until a snapshot is needed"] = function(c, failed, in_flight)
     local begun = 0 -- Who has stood still since then needs one; who is only slow, perhaps none.
     for _, m in ipairs(failed) do begun = math.max(begun, m.commit) end
     eventually(function()
       local leader = c:leader()
-      return leader and leader.commit >= begun + 400
+      return leader and leader.commit >= begun + (in_flight or 0) + 400
     end, { within = 2*min, every = 100*ms })
   end,
 }
@@ -104,7 +106,7 @@ for _, failure in ipairs { "stop", "black-hole", "delay", "random delay" } do
             local failed, snapshots = targets[target](c), 0
             at("receive MsgSnap", {}, function() snapshots = snapshots + 1 end)
             for _, m in ipairs(failed) do failures[failure].inject(c, m) end
-            lengths[length](c, failed)
+            lengths[length](c, failed, failures[failure].in_flight)
             for _, m in ipairs(failed) do failures[failure].recover(c, m) end
             local t = now()
             c:await_healthy { within = 60*s }
