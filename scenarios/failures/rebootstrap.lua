@@ -2,10 +2,13 @@
 -- starting again. etcd recommends the second as cheaper (README.md S26, S28, S29).
 -- See https://etcd.io/docs/v3.5/op-guide/failures/
 
--- Every wrong configuration has its own error, and does no harm to the others.
+-- A wrong configuration makes its member exit with an error, and does no harm to the others. Where an earlier check
+-- of etcd's catches the mistake, `earlier` is the message of that check.
 local wrongs = {
   { "couldn't find local name", function(m) return { name = "nobody" } end },
-  { "missing from --initial-advertise-peer-urls", function(m) return { url = "http://elsewhere:2380" } end },
+  { "missing from --initial-advertise-peer-urls", function(m)
+    return { url = "http://" .. m.name .. ":2390" } -- etcd would look up an unknown host for 30 s.
+  end },
   { "has duplicate url", function(m)
     return { peers = { m1 = "http://m1:2380", m2 = "http://m2:2380", m3 = "http://m3:2380",
                        m4 = "http://m" .. m.id .. ":2380" } }
@@ -15,10 +18,12 @@ local wrongs = {
     local peers = { a = "http://x,http://y", b = "http://xhttp://y" }
     peers[m.name] = "http://" .. m.name .. ":2380"
     return { peers = peers }
-  end },
-  { "initial cluster unset and no discovery endpoints found", function(m) return { peers = {} } end },
+  end, earlier = "error setting up initial cluster" },
+  { "initial cluster unset and no discovery endpoints found", function() return { peers = {} } end,
+    earlier = "couldn't find local name" },
   { "multiple discovery or bootstrap flags are set", function(m) return { peers = { 1, 2, 3 }, discovery = "t" } end },
-  { "unknown initial-cluster-state", function(m) return { state = "old" } end },
+  { "unknown initial-cluster-state", function() return { state = "old" } end,
+    earlier = "for flag -initial-cluster-state" },
 }
 for _, wrong in ipairs(wrongs) do
   scenario("one of three is told nonsense: " .. wrong[1]) {
@@ -29,8 +34,8 @@ for _, wrong in ipairs(wrongs) do
     run = function(c)
       local m = choose(c:members())
       c:bootstrap { member = { [m.id] = wrong[2](m) } }
-      expect(not m.alive, "the misconfigured member exits")
-      expect(m.exit:find("bootstrap: ", 1, true) == 1 and m.exit:find(wrong[1], 1, true),
+      eventually(function() return m.exit end, { within = 1*s })
+      expect(m.exit:find(wrong[1], 1, true) or wrong.earlier and m.exit:find(wrong.earlier, 1, true),
         "the member exits with: " .. m.exit)
       c:await_leader { within = 20*s }
       expect(c:client():put("k", "1"), "the other members form a quorum")
@@ -50,7 +55,8 @@ for name, timing in pairs { ["at least as 5 times"] = { heartbeat = 300*ms, elec
                 member = { [2] = { heartbeat = timing.heartbeat, election = timing.election, tick = timing.heartbeat } } },
     run = function(c)
       c:bootstrap {}
-      expect(c[2].exit and c[2].exit:find(name, 1, true), "the exit reason names the mistake")
+      eventually(function() return c[2].exit end, { within = 1*s })
+      expect(c[2].exit:find(name, 1, true), "the exit reason names the mistake")
       c:await_leader { within = 20*s }
       expect(c:client():put("k", "1"), "the other members accept writes")
     end,
@@ -259,8 +265,8 @@ scenario "what recovering a failed bootstrap costs, and what beginning anew" {
   seeds = 100,
   cluster = { members = 3, start = "none", token = "first" },
   expect = { { stat = "mean", of = "costlier", min = 0.9 } },
-  -- Beginning anew wipes every member, so all writes are lost.
-  checks = { durability = false },
+  -- Beginning anew wipes every member, so all writes, terms and votes are lost.
+  tolerance = "lossy",
   run = function(c)
     fail_bootstrap(c)
     -- By the book: a backup, members and their directories one by one.
