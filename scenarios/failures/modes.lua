@@ -14,7 +14,7 @@ local OUTAGE, SEEDS = 8*s, common.seeds(101, 11)
 ---@type fun(name: string, failure: faultline.single_failure)
 local function lose_one(name, failure)
   scenario(name) {
-    failure_mode = failure.role, seeds = SEEDS, cluster = { members = 3 }, network = { tcp = true },
+    failure_mode = failure.role, seeds = SEEDS, cluster = { members = 3 },
     note = failure.note,
     run = function(c)
       record("row: " .. failure.title, 1)
@@ -42,7 +42,7 @@ lose_one("the leader crashes, and restarts after 8 s",
          { role = "leader", fault = "crash", title = "The leader crashes", is_further = true })
 
 scenario "both followers lose power for 8 s" {
-  failure_mode = "majority", seeds = SEEDS, cluster = { members = 3 }, network = { tcp = true },
+  failure_mode = "majority", seeds = SEEDS, cluster = { members = 3 },
   note = guarantees.causes.majority,
   run = function(c)
     record("row: A majority loses power", 1)
@@ -57,7 +57,7 @@ scenario "both followers lose power for 8 s" {
 }
 
 scenario "the leader is cut off for 8 s" {
-  failure_mode = "partition", seeds = SEEDS, cluster = { members = 3 }, network = { tcp = true },
+  failure_mode = "partition", seeds = SEEDS, cluster = { members = 3 },
   note = guarantees.causes.partition,
   run = function(c)
     record("row: The leader is cut off", 1)
@@ -71,7 +71,7 @@ scenario "the leader is cut off for 8 s" {
 }
 
 scenario "two of three members start 8 s late" {
-  failure_mode = "bootstrap", seeds = SEEDS, cluster = { members = 3, start = "none" }, network = { tcp = true },
+  failure_mode = "bootstrap", seeds = SEEDS, cluster = { members = 3, start = "none" },
   run = function(c)
     record("row: Bootstrap: late start", 1)
     c:measure_failure(function()

@@ -54,7 +54,6 @@ local function measure(mode, name, options)
     needs = common.needs(),
     seeds = seeds,
     cluster = common.cluster(),
-    network = { tcp = true },
     run = function(c)
       if options.title then record("row: " .. options.title, 1) end
       if options.is_further then record("is_further_fault", 1) end
@@ -220,7 +219,6 @@ if described then
     needs = { "revisions" },
     seeds = 1,
     cluster = common.cluster(),
-    network = { tcp = true },
     run = function(c)
       common.settle(c)
       local rate = stalls.measure(c, { disk = described.disk or {}, leader = described.leader, with_interval = true,
@@ -275,7 +273,6 @@ scenario "one member starts long before the others" {
   -- A Compose file has already booted, so the scenario wipes it. That first cluster's terms and data are lost.
   tolerance = deployment() and not common.has_pods and "lossy" or nil,
   cluster = common.cluster { start = (can_bootstrap or common.has_pods) and "none" or nil },
-  network = { tcp = true },
   run = function(c)
     record("row: Bootstrap: late start", 1)
     -- A Compose file has booted by now, so it starts again on empty volumes.
@@ -302,7 +299,6 @@ scenario "a bootstrap fails, and is repeated after a wipe" {
   needs = common.needs(),
   seeds = seeds,
   cluster = common.cluster { start = "none" },
-  network = { tcp = true },
   run = function(c)
     record("row: Bootstrap: repeated", 1)
     record("is_further_fault", 1)

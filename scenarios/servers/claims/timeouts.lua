@@ -209,7 +209,7 @@ local function experiment_on(grid, figure)
     end,
     disk = function(point) return setup_at(point).disk end,
     sites = function(point) return setup_at(point).sites end,
-    network = function(point) return { tcp = true, rtt = setup_at(point).rtt } end,
+    network = function(point) return { rtt = setup_at(point).rtt } end,
   }
 end
 
