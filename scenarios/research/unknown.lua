@@ -11,12 +11,7 @@ experiment "writes of unknown outcome in a failover, by the client's timeout" (s
   tags = { "failures", "client" },
   grid = { timeout = { 0.2, 0.5, 1, 2, 5, 10 }, death = { "process", "machine" } },
   seeds = 50,
-  on_server = {
-    grid = { timeout = { 1, 10 }, death = { "process", "machine" } }, seeds = 2,
-    differs = function(row)
-      return row.where.death == "machine" and "clients learn of the restart only at TCP's next retransmission" or nil
-    end,
-  },
+  on_server = { grid = { timeout = { 1, 10 }, death = { "process", "machine" } }, seeds = 2 },
   cluster = { members = 3 },
   run = function(c, p)
     c:await_healthy { within = 30*s }
@@ -58,8 +53,9 @@ experiment "writes of unknown outcome in a failover, by the client's timeout" (s
   expect = {
     -- A longer timeout does not save writes issued during the election.
     { where = { death = "process" }, stat = "mean", of = "unknown", near = 63, within = 0.1 },
-    -- Ten seconds of writes from a third of the clients, plus the others' writes during the election.
-    { where = { death = "machine" }, stat = "mean", of = "unknown", near = rate * (10/3 + 1), within = 0.1 },
+    -- A third of the writes until the first retransmission after the restart, which TCP sends after 13.3 s, plus the
+    -- other writes during the election.
+    { where = { death = "machine" }, stat = "mean", of = "unknown", near = rate * (13.3/3 + 1), within = 0.1 },
     -- The server's request timeout is 5 s + 2E.
     { where = { death = "process", timeout = 10 }, stat = "max", of = "waited_for", near = 7*s, within = 0.01 },
   },
