@@ -51,7 +51,9 @@ experiment "time without a majority or a leader, by cluster size" (sized {
   seeds = 60,
   on_server = { grid = { members = { 1, 3 } }, seeds = 3 },
   limit = 48*hour,
-  cluster = function(p) return { members = p.members, heartbeat = 100*ms, election = E } end,
+  -- The formula has no time for connections or store commits.
+  cluster = function(p) return { members = p.members, heartbeat = 100*ms, election = E, commit_interval = 0 } end,
+  network = { tcp = false },
   run = function(c, p)
     c:await_healthy { within = 30*s }
     local state = { is_over = false }

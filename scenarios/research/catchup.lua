@@ -19,10 +19,13 @@ local function fill(c, count)
   return leader, cli, value
 end
 
--- One entry per message makes the progress of a round visible entry by entry.
+-- One entry per message makes the progress of a round visible entry by entry. In the dissertation's argument only the
+-- bandwidth takes time, so links carry plain messages, store commits are free and syncs are short.
 local cluster = {
   members = 3, max_inflight = 2, max_message = size, snapshot_entries = 1000000, catchup_entries = 1000000,
+  commit_interval = 0,
 }
+local network = { tcp = false, latency = latency }
 local disk = { sync = constant(100*us) }
 
 local rounds = {}
@@ -40,7 +43,7 @@ experiment "rounds in which a new member catches up, by the rate of writes" (siz
   -- etcd sends its first message of 1 MB again after each heartbeat until that has arrived, so heartbeats are rare.
   on_server = { grid = { writes = { 0.5 } }, seeds = 2, cluster = { members = 3, heartbeat = 5*s, election = 50*s } },
   cluster = cluster,
-  network = { latency = latency },
+  network = network,
   disk = disk,
   run = function(c, p)
     local leader, cli, value = fill(c, 100)
@@ -79,7 +82,7 @@ experiment "one of three fails after a fourth was added" (sized {
   seeds = 10,
   on_server = { grid = { joins_as = { "voter", "learner" }, log = { 16, 64 } }, seeds = 1, cluster = { members = 3 } },
   cluster = cluster,
-  network = { latency = latency },
+  network = network,
   disk = disk,
   run = function(c, p)
     local leader, cli = fill(c, p.log)

@@ -2,6 +2,9 @@
 -- (n//2)-th fastest of the n - 1 followers, an order statistic with a closed form. And
 -- Davis et al., "LeaseGuard" (SIGMOD 2026): with a lease a write costs one round trip and
 -- the disk, a read at the leader none at all.
+--
+-- These sources count only the latency of messages and the log's syncs. So each experiment turns off TCP, store commits
+-- and the cost of computation.
 
 local sized = require "sized"
 
@@ -45,8 +48,10 @@ experiment "a write waits for a majority, by cluster size" (sized {
   seeds = 500,
   on_server = { grid = { trips = { "uniform" }, members = { 3, 5 } }, seeds = 3 },
   limit = 1000*hour,
-  cluster = function(p) return { members = p.members, heartbeat = election / 10, election = election } end,
-  network = { latency = constant(0) },
+  cluster = function(p)
+    return { members = p.members, heartbeat = election / 10, election = election, commit_interval = 0 }
+  end,
+  network = { tcp = false, latency = constant(0) },
   disk = { write = 0, sync = 0 },
   cpu = { message = 0, entry = 0, request = 0 },
   run = function(c, p)
@@ -80,8 +85,8 @@ experiment "a lease answers reads without a round trip" (sized {
   tags = { "latency" },
   grid = { oneway = oneways },
   seeds = 50,
-  cluster = { members = 3, read = "lease", heartbeat = 500*ms, election = 5*s },
-  network = { latency = constant(0) },
+  cluster = { members = 3, read = "lease", heartbeat = 500*ms, election = 5*s, commit_interval = 0 },
+  network = { tcp = false, latency = constant(0) },
   disk = { write = 0, sync = constant(250*us) },
   cpu = { message = 0, entry = 0, request = 0 },
   run = function(c, p)
@@ -138,8 +143,8 @@ experiment "without a lease a read takes one to two round trips" (sized {
   grid = { oneway = oneways },
   seeds = 50,
   on_server = { grid = { oneway = { 5, 10 } }, seeds = 2 },
-  cluster = { members = 3, heartbeat = 500*ms, election = 5*s },
-  network = { latency = constant(0) },
+  cluster = { members = 3, heartbeat = 500*ms, election = 5*s, commit_interval = 0 },
+  network = { tcp = false, latency = constant(0) },
   disk = { write = 0, sync = constant(250*us) },
   cpu = { message = 0, entry = 0, request = 0 },
   run = function(c, p)
@@ -186,8 +191,8 @@ experiment "a leader writes to its disk while its followers do" (sized {
   grid = { disk = { 0.1, 0.5, 1, 2 }, members = { 3, 5 } },
   seeds = 5,
   on_server = { grid = { disk = { 0.5, 2 }, members = { 3 } }, seeds = 2 },
-  cluster = function(p) return { members = p.members, heartbeat = 1*s, election = 10*s } end,
-  network = { latency = constant(0) },
+  cluster = function(p) return { members = p.members, heartbeat = 1*s, election = 10*s, commit_interval = 0 } end,
+  network = { tcp = false, latency = constant(0) },
   disk = function(p) return { write = 0, sync = constant(p.disk * 10*ms) } end,
   cpu = { message = 0, entry = 0, request = 0 },
   run = function(c)

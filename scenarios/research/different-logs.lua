@@ -7,10 +7,13 @@ local sized = require "sized"
 
 local MEANS = { [0] = 493*ms, 550*ms, 715*ms } -- With different logs, by how many members are down.
 
+-- The dissertation's simulator delivers single messages, and has neither a disk nor a store.
+local network, disk = { tcp = false, latency = { 30*ms, 40*ms } }, { sync = 0 }
+
 ---@type fun(rule: "granted"|"asked"): table
 local function cluster_with(rule)
   return {
-    members = 5, election = 300*ms, heartbeat = 30*ms, tick = 1*ms,
+    members = 5, election = 300*ms, heartbeat = 30*ms, tick = 1*ms, commit_interval = 0,
     pre_vote = false, check_quorum = false, vote_resets = rule, first_timeout = "full",
   }
 end
@@ -51,8 +54,8 @@ experiment "different logs" (sized {
   grid = { logs = { "same", "different" }, rule = { "granted", "asked" } },
   seeds = 300,
   cluster = function(p) return cluster_with(p.rule) end,
-  network = { latency = { 30*ms, 40*ms } },
-  disk = { sync = 0 },
+  network = network,
+  disk = disk,
   run = function(c, p) measure(c, p.logs == "different", 1) end,
   expect = {
     published({ logs = "same", rule = "granted" }, 475*ms),
@@ -77,8 +80,8 @@ experiment "different logs, by members down" (sized {
   grid = { down = { 0, 1, 2 } },
   seeds = 500,
   cluster = cluster_with("granted"),
-  network = { latency = { 30*ms, 40*ms } },
-  disk = { sync = 0 },
+  network = network,
+  disk = disk,
   run = function(c, p) measure(c, true, p.down) end,
   expect = expected,
   figure = { kind = "cdf", x = "election_time", x_unit = "ms", by = "down", curves = curves, x_range = { 0, 1.5 } },

@@ -16,10 +16,12 @@ function elections.cluster(members, least, range)
   end
   return {
     members = members, tick = 100*us, election = least, election_spread = range, heartbeat = least / 2,
-    pre_vote = false, check_quorum = false, first_timeout = "full",
+    pre_vote = false, check_quorum = false, first_timeout = "full", commit_interval = 0,
   }
 end
 
+-- The dissertation's simulator delivers single messages, and its members need no time for anything.
+elections.network = { tcp = false }
 elections.disk = { write = 0, sync = 0 }
 elections.cpu = { message = 0, entry = 0, request = 0 }
 

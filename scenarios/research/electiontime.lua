@@ -48,6 +48,7 @@ experiment "time to elect a leader, by the range of timeouts" (sized {
   on_server = { grid = { size = { "3/1" }, range = { 20 } }, seeds = 3 },
   limit = 24*hour,
   cluster = function(p) return elections.cluster(elections.parse(p.size), T, T) end,
+  network = elections.network,
   disk = elections.disk,
   cpu = elections.cpu,
   run = function(c, p)

@@ -21,8 +21,11 @@ experiment "calls answered around the end of a leader" (sized {
   grid = { read = { "quorum", "lease" } },
   seeds = 10,
   on_server = { grid = { read = { "quorum" } }, seeds = 2 },
-  cluster = function(p) return { members = 3, read = p.read, heartbeat = 50*ms, election = 500*ms } end,
-  network = { latency = lognormal(191*us, 0.1) },
+  -- In the paper's simulator, only messages and the log's syncs take time.
+  cluster = function(p)
+    return { members = 3, read = p.read, heartbeat = 50*ms, election = 500*ms, commit_interval = 0 }
+  end,
+  network = { tcp = false, latency = lognormal(191*us, 0.1) },
   disk = { write = 0, sync = constant(250*us) },
   cpu = { message = 0, entry = 0, request = 0 },
   run = function(c)

@@ -1,5 +1,6 @@
 -- Howard, Malkhi and Spiegelman, "Flexible Paxos" (OPODIS 2016): a leader may commit on fewer members than a majority,
 -- if every quorum that elects includes one of them. The expected values are derived from that rule.
+-- It counts only messages, so both experiments turn off TCP and store commits.
 
 if offers("processes") then return end -- etcd uses only majorities.
 
@@ -31,9 +32,11 @@ experiment "a smaller commit quorum answers sooner" {
   seeds = 150,
   limit = 1000*hour,
   cluster = function(p)
-    return { members = MEMBERS, quorums = quorums(p.commit), heartbeat = 2000*s, election = 20000*s }
+    return {
+      members = MEMBERS, quorums = quorums(p.commit), heartbeat = 2000*s, election = 20000*s, commit_interval = 0,
+    }
   end,
-  network = { latency = constant(0) },
+  network = { tcp = false, latency = constant(0) },
   disk = { write = 0, sync = 0 },
   cpu = { message = 0, entry = 0, request = 0 },
   run = function(c)
@@ -70,7 +73,8 @@ experiment "it tolerates more failed followers, and fewer failures with the lead
   grid = { commit = COMMIT_SIZES, leader = { "survives", "fails" } },
   seeds = 5,
   limit = 1*hour,
-  cluster = function(p) return { members = MEMBERS, quorums = quorums(p.commit) } end,
+  cluster = function(p) return { members = MEMBERS, quorums = quorums(p.commit), commit_interval = 0 } end,
+  network = { tcp = false },
   run = function(c, p)
     c:await_healthy()
     local tolerated = 0

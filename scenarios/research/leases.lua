@@ -17,7 +17,11 @@ experiment "stale reads from a leader's lease, by the drift of its clock" (sized
   on_server = { grid = { drift = { 1, 2 }, read = { "quorum" } }, seeds = 2 },
   checks = { history = false, durability = false }, -- What they would find is counted here.
   tolerance = "exceeded",
-  cluster = function(p) return { members = 3, heartbeat = 100*ms, election = E, read = p.read } end,
+  -- The argument is about clocks and lost messages, and has no connections or store commits.
+  cluster = function(p)
+    return { members = 3, heartbeat = 100*ms, election = E, read = p.read, commit_interval = 0 }
+  end,
+  network = { tcp = false },
   run = function(c, p)
     c:await_healthy { within = 30*s }
     local old = c:leader()

@@ -20,6 +20,9 @@ local sized = require "sized"
 local T = 500*ms
 local partition = param("partition", offers("processes") and 10*s or 60*s)
 
+-- A failed link drops messages, and a repaired one carries them at once. The replicated log has no store to commit.
+local network, COMMIT_INTERVAL = { tcp = false }, 0
+
 -- Clients everywhere; the longest time without an answer, in election timeouts.
 local function downtime(c, cut)
   local load = c:load { clients = 5, rate = 100, mix = { put = 1 } }
@@ -81,8 +84,9 @@ local function cell(options)
     tags = { "research", "partition", "published" }, seeds = offers("processes") and 2 or 10,
     cluster = {
       members = options.members, heartbeat = 100*ms, election = T,
-      pre_vote = options.modern, check_quorum = options.modern,
+      pre_vote = options.modern, check_quorum = options.modern, commit_interval = COMMIT_INTERVAL,
     },
+    network = network,
     run = function(c)
       c:await_healthy { within = 10*s }
       local elected = leaders(c)
@@ -162,9 +166,10 @@ experiment "partial connectivity, by election timeout" (sized {
     local is_modern, tick = p.raft == "modern", p.timeout*s / 5
     return {
       members = p.cut == "chained" and 3 or 5, tick = tick, heartbeat = tick, election = 5 * tick,
-      pre_vote = is_modern, check_quorum = is_modern,
+      pre_vote = is_modern, check_quorum = is_modern, commit_interval = COMMIT_INTERVAL,
     }
   end,
+  network = network,
   run = function(c, p)
     c:await_healthy { within = 30*s }
     local worst = downtime(c, cuts[p.cut](c))

@@ -10,7 +10,10 @@ experiment "partial and intermittent partitions" {
   tags = { "partition", "availability" },
   grid = { partition = { "partial", "intermittent" }, pre_vote = { false, true } },
   seeds = 3, limit = 1*hour,
-  cluster = function(p) return { members = 3, heartbeat = 100*ms, election = 500*ms, pre_vote = p.pre_vote } end,
+  -- The paper measures etcd, with its store commits and TCP.
+  cluster = function(p)
+    return { members = 3, heartbeat = 100*ms, election = 500*ms, pre_vote = p.pre_vote, commit_interval = 100*ms }
+  end,
   network = { tcp = true },
   run = function(c, p)
     c:await_healthy()

@@ -9,6 +9,9 @@
 -- what that is made of is not published. Fitted to these medians: a message takes 1.5 to
 -- 4.5 ms one way, and each of the two writes in a row, the candidate's and the voter's, up
 -- to 0.2 ms. So the paper's rule agrees by a fit, in four numbers for five curves.
+--
+-- The fit has no store commits. The cuts only make the logs differ, so they must leave no TCP
+-- connection waiting for a retransmission.
 
 local sized = require "sized"
 
@@ -85,9 +88,10 @@ experiment "time without a leader, by randomisation" (sized {
     return {
       members = 5, tick = 100*us, election = 150*ms, election_spread = p.spread*ms, heartbeat = 75*ms,
       pre_vote = false, check_quorum = false, max_inflight = 1, vote_resets = p.vote_resets, first_timeout = "full",
+      commit_interval = 0,
     }
   end,
-  network = { latency = { 1.5*ms, 4.5*ms } },
+  network = { tcp = false, latency = { 1.5*ms, 4.5*ms } },
   -- With neither timeout randomisation nor disk jitter, even the first election does not end.
   disk = function(p) return { sync = p.spread > 0 and { 0, 0.2*ms } or { 0.5*ms, 3*ms } } end,
   cpu = { message = 0, entry = 0, request = 0 },

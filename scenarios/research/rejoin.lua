@@ -34,8 +34,12 @@ experiment "a follower comes back, by what it does meanwhile" (sized {
   cluster = function(p)
     local is_on = p.prevote == "on"
     if offers("processes") then return { members = 5, pre_vote = is_on } end -- etcd always checks the quorum.
-    return { members = 5, tick = 10*ms, heartbeat = 100*ms, election = 1*s, pre_vote = is_on, check_quorum = is_on }
+    return {
+      members = 5, tick = 10*ms, heartbeat = 100*ms, election = 1*s, pre_vote = is_on, check_quorum = is_on,
+      commit_interval = 0,
+    }
   end,
+  network = { tcp = false }, -- In the dissertation, a follower that is back is heard at once, and there is no store.
   run = function(c, p)
     c:await_healthy { within = 30*s }
     local leader, changes = c:leader(), 0

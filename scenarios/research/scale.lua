@@ -1,5 +1,5 @@
 -- The lower half of figure 16 of the Raft paper. The network and disk are those that
--- randomisation.lua fitted to the upper half; nothing is fitted here.
+-- randomisation.lua fitted to the upper half; nothing is fitted here. As there, TCP and store commits are off.
 local sized = require "sized"
 
 local timeouts = { 12, 25, 50, 100, 150 }
@@ -18,10 +18,10 @@ experiment "time without a leader, by timeout" (sized {
   grid = { timeout = { 12*ms, 25*ms, 50*ms, 100*ms, 150*ms } },
   seeds = 500,
   cluster = function(p)
-    return { members = 5, election = p.timeout, heartbeat = p.timeout / 2, max_inflight = 1,
+    return { members = 5, election = p.timeout, heartbeat = p.timeout / 2, max_inflight = 1, commit_interval = 0,
              pre_vote = false, check_quorum = false, vote_resets = "granted", first_timeout = "full", tick = 100*us }
   end,
-  network = { latency = { 1.5*ms, 4.5*ms } },
+  network = { tcp = false, latency = { 1.5*ms, 4.5*ms } },
   disk = { sync = { 0, 0.2*ms } },
   run = function(c, p)
     c:await_healthy()

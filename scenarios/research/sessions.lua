@@ -15,7 +15,9 @@ experiment "sessions lost in an outage, by its length" (sized {
   grid = { outage = { 4, 6, 7, 8, 9, 10, 12, 30 }, reconnect = { 1, 120 } },
   seeds = 200,
   on_server = { grid = { outage = { 4, 12 }, reconnect = { 1 } }, seeds = 3 },
-  cluster = { members = 3 },
+  -- The rule has no time for retransmissions or store commits.
+  cluster = { members = 3, commit_interval = 0 },
+  network = { tcp = false },
   run = function(c, p)
     c:await_healthy { within = 30*s }
     local cli = c:client { reconnect = p.reconnect*s }

@@ -64,6 +64,7 @@ experiment "split votes, by latency" (sized {
   seeds = seeds,
   limit = 1*hour,
   cluster = cluster_of,
+  network = elections.network,
   disk = elections.disk,
   cpu = elections.cpu,
   run = function(c, p) count_splits(c, p.size, constant(p.latency * T), rounds_of(p.size)) end,
@@ -98,6 +99,7 @@ experiment "split votes, by the spread of latency below its longest" (sized {
   seeds = seeds,
   limit = 1*hour,
   cluster = cluster_of,
+  network = elections.network,
   disk = elections.disk,
   cpu = elections.cpu,
   run = function(c, p)
@@ -143,6 +145,7 @@ experiment "split votes, by the number of ticks in the range" (sized {
     cluster.tick = T / p.ticks
     return cluster
   end,
+  network = elections.network,
   disk = elections.disk,
   cpu = elections.cpu,
   run = function(c, p) count_splits(c, p.size, constant(0.02 * T), 2 * rounds) end,
@@ -196,6 +199,7 @@ experiment "elections across a wide area" (sized {
   },
   limit = 1*hour,
   cluster = elections.cluster(5, 300*ms, 300*ms),
+  network = elections.network,
   disk = elections.disk,
   cpu = elections.cpu,
   run = function(c, p)

@@ -15,7 +15,9 @@ experiment "failing disks, by how many members have one" (sized {
     cluster = { members = 3, snapshot_entries = 50 },
   },
   tolerance = "exceeded",
-  cluster = { members = 3, snapshot_entries = 50, catchup_entries = 20 },
+  -- The paper damages logs and snapshots, so members have no database file. Its systems use TCP.
+  cluster = { members = 3, snapshot_entries = 50, catchup_entries = 20, commit_interval = 0 },
+  network = { tcp = true },
   run = function(c, p)
     c:await_healthy { within = 30*s }
     local cli, members = c:client { timeout = 5*s }, shuffle(c:members())

@@ -23,8 +23,9 @@ experiment "requests for leases, by their term" (sized {
   grid = { term = { 1, 2, 5, 10, 20, 30 } },
   seeds = 40,
   on_server = { grid = { term = { 2, 10 } }, seeds = 2 },
-  -- A lease lasts at least one and a half election timeouts.
-  cluster = { members = 3, heartbeat = 100*ms, election = 600*ms },
+  -- A lease lasts at least one and a half election timeouts. The formula counts messages, and no store commits.
+  cluster = { members = 3, heartbeat = 100*ms, election = 600*ms, commit_interval = 0 },
+  network = { tcp = false },
   run = function(c, p)
     c:await_healthy { within = 30*s }
     local cli, over, asked, count = c:client(), 0, 0, 0
