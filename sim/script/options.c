@@ -198,7 +198,7 @@ static void read_link(lua_State *lua, int index, const struct script_path *path,
     script_read_table(lua, index, path, link_keys, COUNT(link_keys), out);
     if (out->read_timeout_ns != 0 && !out->is_tcp) {
         struct script_path inner = script_path_in(path, "read_timeout");
-        script_path_error(lua, &inner, "found a network without `tcp`, expected network = { tcp = true }");
+        script_path_error(lua, &inner, "found a network with `tcp = false`, which has no connections to time out");
     }
 }
 
