@@ -120,7 +120,7 @@ static json_t *metrics(const struct campaign_tally *tally)
         if (metric->declared.has_unit) {
             json_object_set_new(one, "unit", text(metric->declared.unit));
         }
-        if (metric->declared.direction != CAMPAIGN_DIRECTION_GUESSED) {
+        if (metric->declared.direction != CAMPAIGN_NO_DIRECTION) {
             bool is_higher = metric->declared.direction == CAMPAIGN_HIGHER_IS_BETTER;
             json_object_set_new(one, "better", json_string(is_higher ? "higher" : "lower"));
         }

@@ -18,6 +18,7 @@ static const char *const result_names[] = {
     [CAMPAIGN_CHANGE_WITHIN] = "within the limit", [CAMPAIGN_CHANGE_INSIGNIFICANT] = "not significant",
     [CAMPAIGN_CHANGE_REGRESSED] = "regressed",     [CAMPAIGN_CHANGE_FEW_RUNS] = "too few runs",
     [CAMPAIGN_CHANGE_UNDECIDED] = "too few runs",  [CAMPAIGN_CHANGE_ONE_SIDED] = "in one campaign",
+    [CAMPAIGN_CHANGE_MOVED] = "no direction",
 };
 
 static void print_change(const struct campaign_change *change, FILE *out)
@@ -64,6 +65,7 @@ void report_regressions_print(const struct campaign_changes *changes, FILE *out)
                 changes->compared_count, changes->limit_percent);
     }
     print_result(changes, CAMPAIGN_CHANGE_REGRESSED, SIZE_MAX, out);
+    print_result(changes, CAMPAIGN_CHANGE_MOVED, SIZE_MAX, out);
     print_result(changes, CAMPAIGN_CHANGE_UNDECIDED, SIZE_MAX, out);
     print_result(changes, CAMPAIGN_CHANGE_INSIGNIFICANT, OTHERS_SHOWN, out);
     print_result(changes, CAMPAIGN_CHANGE_FEW_RUNS, OTHERS_SHOWN, out);
@@ -179,8 +181,9 @@ json_t *report_regressions_json(const struct campaign_changes *changes)
         set_text(item, "file", change->scenario->file);
         set_text(item, "scenario", change->scenario->name);
         set_text(item, "metric", change->metric);
-        set_text(item, "better",
-                 campaign_metric_is_gain(change->metric, &change->declared) ? "higher" : "lower");
+        if (change->direction != CAMPAIGN_NO_DIRECTION) {
+            set_text(item, "better", change->direction == CAMPAIGN_HIGHER_IS_BETTER ? "higher" : "lower");
+        }
         if (change->result != CAMPAIGN_CHANGE_ONE_SIDED) {
             set_text(item, "statistic", change->is_mean ? "mean" : "median");
             json_object_set_new(item, "before", json_real(change->before));

@@ -29,7 +29,7 @@ static void find(struct report_scripts *scripts, const struct campaign *campaign
                                             .path_count = 1,
                                             .params = campaign->options->plan.params,
                                             .param_count = campaign->options->plan.param_count,
-                                            .scenario = tally->scenario->name,
+                                            .scenarios = {tally->scenario->name},
                                             .kind = CAMPAIGN_BOTH};
     if (!campaign_plan_init(plan, &options, error)) {
         return;

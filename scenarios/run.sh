@@ -19,7 +19,7 @@ sh "$root/scenarios/build.sh"
 # The sample is sized for the built-in core, and applies only if the seeds are not chosen otherwise.
 quick=yes
 for argument; do
-    case ${argument%%=*} in --all | --seed | --seeds | --core | --server | --resume) quick= ;; esac
+    case ${argument%%=*} in --all | --seed | --seeds | --core | --server | --resume | quick) quick= ;; esac
 done
 [ "${1:-}" != --all ] || shift
 if [ -n "$quick" ]; then
@@ -27,11 +27,20 @@ if [ -n "$quick" ]; then
     set -- --param quick=true "$@"
 fi
 
-server='' has_binary='' has_known='' previous=''
+server='' has_binary='' has_known='' has_page='' has_json='' previous=''
 for argument; do
+    shift
+    case $previous:$argument in # The run starts in another folder.
+    --server:/* | *:--server=/* | --server:etcd@* | *:--server=etcd@*) ;;
+    --server:*[./]*) argument=$PWD/$argument ;;
+    *:--server=*[./]*) argument=--server=$PWD/${argument#*=} ;;
+    esac
+    set -- "$@" "$argument"
     [ "$previous" != --server ] || server=$argument
     case $argument in
     --server=*) server=${argument#*=} ;;
+    --html | --html=*) has_page=yes ;;
+    --json | --json=*) has_json=yes ;;
     --server-binary | --server-binary=*) has_binary=yes ;;
     --known | --known=*) has_known=yes ;;
     esac
@@ -41,7 +50,6 @@ set -- scenarios/failures --claims "$@"
 case $server in
 '' | /* | maelstrom) ;;
 etcd@*) "$root/build/faultline" server --get "$server" ;;
-*[./]*) set -- "$@" --server "$PWD/$server" ;; # The run starts in another folder.
 etcd | nats) [ -n "$has_binary" ] || sh "$root/scenarios/servers/download.sh" "$server" ;;
 *) sh "$root/scenarios/servers/download.sh" "$server" ;; # These need more than one file.
 esac
@@ -51,7 +59,9 @@ known=scenarios/servers/$server/known.txt
 [ -n "$has_known" ] || [ ! -f "$known" ] || set -- --known "$known" "$@"
 status=0 page=build/report.html
 [ -z "$server" ] || page=build/report-$$.html
-build/faultline run --brief --html "$page" --json build/report.json "$@" || status=$?
+[ -n "$has_page" ] || set -- --html "$page" "$@"
+[ -n "$has_json" ] || set -- --json build/report.json "$@"
+build/faultline run --brief "$@" || status=$?
 if [ -n "$server" ] && [ -f "$page" ]; then
     system=$(sed -n 's|^<title>Faultline: .* held on \(.*\)</title>$|\1|p' "$page" | head -n 1 | tr -cs 'A-Za-z0-9.\n' -)
     mv "$page" "build/report-$system.html"

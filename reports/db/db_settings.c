@@ -151,7 +151,7 @@ void report_db_load_settings(sqlite3 *handle, const struct campaign *campaign,
         const struct script_scenario *scenario = campaign->tallies[i].scenario;
         all[i] = (struct campaign_plan_options){.paths = &scenario->file,
                                                 .path_count = 1,
-                                                .scenario = scenario->name};
+                                                .scenarios = {scenario->name}};
         read_rows(report_db_query(handle, own, scenario->number, 0), &all[i], true);
     }
     plan->by_scenario = all;

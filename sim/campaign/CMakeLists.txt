@@ -64,6 +64,7 @@ target_sources(faultline_sim PRIVATE
     recordings.c
     result.c
     run_options.c
+    selection.c
     sharding.c
     short_failure.c
     short_layout.c

@@ -560,7 +560,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
                       exhaust_expand(&campaign->plan, options, seed_ns(options), error) &&
                       campaign_plan_has_units(&campaign->plan, &options->plan, error);
     if (is_planned) {
-        campaign_plan_add_retries(&campaign->plan, options->remembered);
+        campaign_plan_add_retries(&campaign->plan, &options->plan, options->remembered);
     }
     if (!is_planned || (options->planned && !options->planned(options->context, &campaign->plan, error))) {
         campaign_plan_release(&campaign->plan);

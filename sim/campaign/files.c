@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 
 static bool has_path(const struct campaign_files *files, const char *path)
@@ -61,10 +62,16 @@ static char **names_in(const char *folder, size_t *count, int *error)
     return names;
 }
 
-static bool is_script(const char *name)
+static bool has_ending(const char *name, const char *ending)
 {
     size_t size = strlen(name);
-    return size > 4 && strcmp(name + size - 4, ".lua") == 0;
+    return size > strlen(ending) && strcasecmp(name + size - strlen(ending), ending) == 0;
+}
+
+/* Some editors add ".txt" to a name, and then hide it. */
+static bool is_script(const char *name)
+{
+    return has_ending(name, ".lua") || has_ending(name, ".lua.txt");
 }
 
 /* Returns 0 or an errno value: skipping an unreadable folder would pass scenarios that never ran. */

@@ -82,18 +82,28 @@ static bool is_ours(const char *path)
     return campaign_short_path(path) != path || is_in_checkout(path) || sim_ends_with(path, ".d.lua");
 }
 
-void campaign_ignore_file(struct campaign_plan *plan, const struct campaign_plan_options *options,
-                          const char *path)
+bool campaign_ignore_file(struct campaign_plan *plan, const struct campaign_plan_options *options,
+                          const struct script_file *empty, const char *path, char error[SCRIPT_TEXT_MAX])
 {
     struct stat file;
     if (is_ours(path) || stat(path, &file) != 0 || is_in_options(options, &file) || is_module(plan, &file)) {
-        return;
+        return true;
+    }
+
+    const enum script_file_form form = script_form_of(empty);
+    if (form == SCRIPT_FORM_NOTHING || form == SCRIPT_FORM_OPTIONS) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX,
+                       "%.700s: found neither a scenario nor a module, so none of it would run; declare scenario "
+                       "\"NAME\" { run = function(c) … end }, or move the file out of the folder",
+                       path);
+        return false;
     }
 
     char sentence[SCRIPT_TEXT_MAX];
     (void)snprintf(sentence, sizeof sentence,
                    "%.700s was ignored: it declares no scenario, and no other file requires it", path);
     campaign_ignored_add(plan, sentence);
+    return true;
 }
 
 void campaign_ignore_kind(struct campaign_plan *plan, const struct script_scenario *first, uint32_t count)

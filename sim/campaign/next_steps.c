@@ -113,13 +113,9 @@ static struct campaign_steps steps_of_requirements(const struct campaign_plan_op
                                                    const struct campaign_tally *tally)
 {
     struct campaign_steps steps = {0};
-    struct campaign_miss miss;
-    if (campaign_worst_miss(tally, plan->target, &miss)) {
-        struct campaign_command replay = campaign_command_replay(plan, tally->scenario, miss.seed, NULL);
-        if (miss.needs_strict) {
-            campaign_command_add(&replay, OPTION_STRICT, NULL);
-        }
-        add_step(&steps, CAMPAIGN_STEP_REPLAY, replay);
+    const struct campaign_point *miss = campaign_worst_miss(tally);
+    if (miss) {
+        add_step(&steps, CAMPAIGN_STEP_REPLAY, campaign_command_replay(plan, tally->scenario, miss->seed, NULL));
     }
 
     for (size_t i = 0; i < tally->sometimes_count && steps.count == 0; i++) {
@@ -128,13 +124,6 @@ static struct campaign_steps steps_of_requirements(const struct campaign_plan_op
             add_step(&steps, CAMPAIGN_STEP_REPLAY,
                      campaign_command_replay(plan, tally->scenario, instead->seed, NULL));
         }
-    }
-
-    /* The condition was true in no run, so the first will do. A run of --exhaust has a trial in place of a seed. */
-    bool is_untrue = campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNTRUE_CONDITION) != NULL;
-    if (steps.count == 0 && is_untrue && !tally->scenario->exhaust) {
-        uint64_t seed = plan->has_seeds ? plan->seed_first : 1;
-        add_step(&steps, CAMPAIGN_STEP_REPLAY, campaign_command_replay(plan, tally->scenario, seed, NULL));
     }
     return steps;
 }

@@ -19,8 +19,6 @@ enum campaign_option_id {
 
 /* What a further value does. Beside `last`, the stored values come first. */
 enum campaign_option_merge {
-    MERGE_LAST,    /* The value replaces the earlier one, so users can override a script's defaults. */
-    MERGE_WARN,    /* MERGE_LAST with a warning, because the user may have meant both. */
     MERGE_ONCE,    /* One command line may have only one value, which replaces a stored one. */
     MERGE_LIST,    /* The values add up. */
     MERGE_WHOLE,   /* The values of one command line add up, and replace all stored ones. */

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/plan.h"
 
-#include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
-#include "sim/campaign/claims.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
 #include "sim/campaign/ignored.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/night/retries.h"
+#include "sim/campaign/selection.h"
 #include "sim/campaign/sharding.h"
 #include "sim/campaign/turns.h"
 #include "sim/campaign/statistics/grid.h"
@@ -30,66 +29,10 @@ bool campaign_scenario_has_tag(const struct script_scenario *scenario, const cha
     return false;
 }
 
-/* Whether the name is the point's without some of its axes. A name then survives an axis that is added to the grid. */
-static bool names_some_axes(const struct script_scenario *point, const struct script_scenario *whole, const char *name)
-{
-    const char *rest = sim_after_prefix(name, whole->name);
-    const char *separator = " [";
-    if (!rest || point == whole) {
-        return false;
-    }
-
-    for (uint32_t axis = 0; axis < whole->axis_count; axis++) {
-        const struct script_value *value = script_point_value(whole, point->point, axis);
-        char setting[SCRIPT_TEXT_MAX];
-        (void)snprintf(setting, sizeof setting, "%s%s=%s", separator, value->name, value->text);
-        const char *next = sim_after_prefix(rest, setting);
-        if (next && (next[0] == ' ' || next[0] == ']')) {
-            rest = next;
-            separator = " ";
-        }
-    }
-    return separator[1] == '\0' && strcmp(rest, "]") == 0;
-}
-
-/* All of an experiment's points have its name, too. */
-static bool has_name(const struct script_scenario *scenario, const struct script_scenario *whole,
-                     const char *name)
-{
-    return strcmp(scenario->name, name) == 0 || strcmp(whole->name, name) == 0 ||
-           names_some_axes(scenario, whole, name);
-}
-
 static bool is_kind_meant(const struct script_scenario *scenario, enum campaign_plan_kind kind)
 {
     return kind == CAMPAIGN_BOTH || kind == CAMPAIGN_LIST ||
            scenario->is_experiment == (kind == CAMPAIGN_EXPERIMENTS);
-}
-
-static bool is_meant(const struct script_scenario *scenario, const struct script_scenario *whole,
-                     const struct campaign_plan_options *options)
-{
-    bool is_tagged = !options->tags[0];
-    for (size_t i = 0; i < sizeof options->tags / sizeof options->tags[0] && options->tags[i]; i++) {
-        is_tagged |= campaign_scenario_has_tag(scenario, options->tags[i]);
-    }
-    return (!options->filter || strstr(scenario->name, options->filter)) &&
-           (!options->scenario || has_name(scenario, whole, options->scenario)) &&
-           is_tagged &&
-           (!options->claim || campaign_claim_is_carried(scenario, options->claim));
-}
-
-bool campaign_selects_name(const struct campaign_plan_options *options, const char *name)
-{
-    return (!options->filter || strstr(name, options->filter)) &&
-           (!options->scenario || strcmp(name, options->scenario) == 0);
-}
-
-bool campaign_selects_sample_of(const struct campaign_plan_options *options, const char *name)
-{
-    char whole[2 * SCRIPT_TEXT_MAX];
-    (void)snprintf(whole, sizeof whole, "%s" CAMPAIGN_SAMPLE_SUFFIX, name);
-    return campaign_selects_name(options, name) || campaign_selects_name(options, whole);
 }
 
 static struct campaign_unit unit_with_seeds(const struct script_file *file, const struct script_scenario *scenario,
@@ -111,9 +54,9 @@ bool campaign_unit_of(const struct script_file *file, const struct script_scenar
                       const struct campaign_plan_options *options, struct campaign_unit *unit)
 {
     struct campaign_plan_options unnamed = *options;
-    unnamed.filter = unnamed.scenario = NULL;
+    unnamed.filters[0] = unnamed.scenarios[0] = NULL;
     *unit = unit_with_seeds(file, scenario, options);
-    return !scenario->is_experiment && is_kind_meant(scenario, options->kind) && is_meant(scenario, scenario, &unnamed);
+    return !scenario->is_experiment && is_kind_meant(scenario, options->kind) && campaign_selects(scenario, scenario, &unnamed);
 }
 
 static void add_unit(struct campaign_plan *plan, const struct script_file *file,
@@ -136,14 +79,14 @@ static void add_scenario(struct campaign_plan *plan, const struct script_file *f
         return;
     }
     if (!whole->is_experiment || options->kind == CAMPAIGN_LIST) {
-        if (is_meant(whole, whole, options)) {
+        if (campaign_selects(whole, whole, options)) {
             add_unit(plan, file, whole, options);
         }
         return;
     }
     for (uint32_t number_of_point = 0; number_of_point < whole->point_count; number_of_point++) {
         struct script_scenario *point = campaign_grid_scenario(whole, number_of_point);
-        if (!is_meant(point, whole, options)) {
+        if (!campaign_selects(point, whole, options)) {
             campaign_grid_free(point);
             continue;
         }
@@ -175,9 +118,14 @@ static bool add_file(struct campaign_plan *plan, const char *path, bool is_named
     for (uint32_t i = 0; i < script_count(file); i++) {
         const struct script_scenario *scenario = script_get(file, i);
         add_scenario(plan, file, i, options);
-        if (!is_kind_meant(scenario, options->kind) && is_meant(scenario, scenario, options) && foreign_count++ == 0) {
+        if (!is_kind_meant(scenario, options->kind) && campaign_selects(scenario, scenario, options) && foreign_count++ == 0) {
             foreign = scenario;
         }
+    }
+    if (foreign && is_named && foreign_count == script_count(file)) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "%.700s: found only %s; use faultline %s", path,
+                       foreign->is_experiment ? "experiments" : "scenarios", foreign->is_experiment ? "sweep" : "run");
+        return false;
     }
     if (foreign) {
         campaign_ignore_kind(plan, foreign, foreign_count);
@@ -204,12 +152,14 @@ static bool add_files(struct campaign_plan *plan, const struct campaign_files *f
                       const struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
     char **errors = sim_allocate((files->count + 1) * sizeof errors[0]);
-    bool *is_empty = sim_allocate((files->count + 1) * sizeof is_empty[0]);
+    const struct script_file **empty = sim_allocate((files->count + 1) * sizeof(struct script_file *));
     for (size_t i = 0; i < files->count; i++) {
         bool needs_scenario = files->is_named[i] && !options->second_fuzzer;
         bool is_added = add_file(plan, files->paths[i], needs_scenario, options, error);
         errors[i] = is_added ? NULL : sim_copy_text(error);
-        is_empty[i] = is_added && !files->is_named[i] && script_count(plan->files[plan->file_count - 1]) == 0;
+        if (is_added && !files->is_named[i] && script_count(plan->files[plan->file_count - 1]) == 0) {
+            empty[i] = plan->files[plan->file_count - 1];
+        }
     }
     bool is_good = true;
     error[0] = '\0';
@@ -218,12 +168,12 @@ static bool add_files(struct campaign_plan *plan, const struct campaign_files *f
             (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", errors[i]);
             is_good = false;
         }
-        if (is_empty[i]) {
-            campaign_ignore_file(plan, options, files->paths[i]);
-        }
         free(errors[i]);
     }
-    free(is_empty);
+    for (size_t i = 0; is_good && i < files->count; i++) {
+        is_good = !empty[i] || campaign_ignore_file(plan, options, empty[i], files->paths[i], error);
+    }
+    free((void *)empty);
     free(errors);
     return is_good;
 }
@@ -313,20 +263,6 @@ static bool has_any(const struct campaign_plan *plan)
 static void explain_nothing(const struct campaign_plan *plan, const struct campaign_plan_options *options,
                             char error[SCRIPT_TEXT_MAX])
 {
-    const struct {
-        const char *kind;
-        const char *value;
-    } said[] = {{"--scenario", options->scenario},
-                {"--filter", options->filter},
-                {"--tag", options->tags[0]},
-                {"--claim", options->claim}};
-    for (size_t i = 0; i < sizeof said / sizeof said[0]; i++) {
-        if (said[i].value) {
-            (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: no scenario matches \"%s\"", said[i].kind,
-                           said[i].value);
-            return;
-        }
-    }
     bool wants_experiments = options->kind == CAMPAIGN_EXPERIMENTS;
     const char *hint = !has_any(plan)      ? ""
                        : wants_experiments ? ", only scenarios; use faultline run"
@@ -335,31 +271,12 @@ static void explain_nothing(const struct campaign_plan *plan, const struct campa
                    wants_experiments ? "experiment" : "scenario", hint);
 }
 
-static bool is_tag_used(const struct campaign_plan *plan, const char *tag)
-{
-    for (size_t i = 0; i < plan->file_count; i++) {
-        for (uint32_t number = 0; number < script_count(plan->files[i]); number++) {
-            if (campaign_scenario_has_tag(script_get(plan->files[i], number), tag)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static const char *find_unused_tag(const struct campaign_plan *plan, const struct campaign_plan_options *options)
-{
-    for (size_t i = 0; i < sizeof options->tags / sizeof options->tags[0] && options->tags[i]; i++) {
-        if (!is_tag_used(plan, options->tags[i])) {
-            return options->tags[i];
-        }
-    }
-    return NULL;
-}
-
 bool campaign_plan_has_units(const struct campaign_plan *plan, const struct campaign_plan_options *options,
                              char error[SCRIPT_TEXT_MAX])
 {
+    if (!campaign_selectors_match(plan, options, error)) {
+        return false;
+    }
     if (plan->unit_count == 0) {
         explain_nothing(plan, options, error);
     }
@@ -392,16 +309,11 @@ bool campaign_plan_open(struct campaign_plan *plan, const struct campaign_plan_o
         (void)snprintf(error, SCRIPT_TEXT_MAX, "%s", sim_guard_conflict());
         is_good = false;
     }
-    if (is_good && !options->filter && !options->scenario) { /* A filter may select an added scenario. */
+    if (is_good && !options->filters[0] && !options->scenarios[0]) { /* A filter may select an added scenario. */
         is_good = campaign_plan_has_units(plan, options, error);
     }
     if (is_good && options->first_boot) {
         is_good = add_first_boot(plan, options, error);
-    }
-    plan->unused_tag = find_unused_tag(plan, options);
-    if (is_good && plan->unused_tag && sim_target_or_default(options->target)->choices.is_strict) {
-        (void)snprintf(error, SCRIPT_TEXT_MAX, "--tag: no scenario matches \"%s\"", plan->unused_tag);
-        is_good = false;
     }
     if (!is_good) {
         campaign_plan_release(plan);

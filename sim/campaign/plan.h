@@ -22,18 +22,27 @@ struct campaign_cost {
     double events;
 };
 
+enum { CAMPAIGN_SELECTORS_MAX = 64 };
+
+struct campaign_seed_range {
+    uint64_t first, last;
+};
+
 struct campaign_plan_options {
     const char *const *paths; /* Files, and folders whose *.lua files are meant. */
     uint32_t path_count;
     const struct script_param *params;
     uint32_t param_count;
-    const char *filter;   /* NULL, or a part of the scenario's name. */
-    const char *scenario; /* NULL, or its whole name. */
-    const char *tags[16]; /* It has one of these. Each such list ends with NULL, unless it is full. */
-    const char *claim;    /* NULL, or one of its claims. */
+    /* A scenario must match one value of each list that has any. A list ends with NULL, unless it is full. */
+    const char *filters[CAMPAIGN_SELECTORS_MAX];   /* Parts of names. */
+    const char *scenarios[CAMPAIGN_SELECTORS_MAX]; /* Whole names. */
+    const char *tags[CAMPAIGN_SELECTORS_MAX];
+    const char *claims[CAMPAIGN_SELECTORS_MAX];
     bool has_seeds;       /* Else each scenario's own number, from 1. */
     uint64_t seed_first;
     uint64_t seed_last;
+    struct campaign_seed_range more_seeds[CAMPAIGN_SELECTORS_MAX]; /* Shorter ranges, which touch no other. */
+    uint32_t more_seed_count;
     const uint64_t *trials; /* How many seeds each unit has, in the plan's order; NULL: nobody says. */
     bool is_endless; /* Seeds go on (from 1 unless said) until somebody stops. */
     enum campaign_plan_kind kind;
@@ -44,7 +53,7 @@ struct campaign_plan_options {
     const struct campaign_cost *costs; /* Of an earlier campaign; a scenario without one counts as dear. */
     size_t cost_count;                 /* 0: scenarios are dealt as they come. */
     const struct sim_target *target;   /* Borrowed. NULL: the built-in core. */
-    /* Loaded from a results file: the options of each scenario, identified by paths[0] and `scenario`. */
+    /* Loaded from a results file: the options of each scenario, identified by paths[0] and scenarios[0]. */
     const struct campaign_plan_options *by_scenario;
     size_t by_scenario_count;
     const char *checks; /* The argument of --checks, or NULL. It takes effect through `target`. */
@@ -110,7 +119,6 @@ struct campaign_plan {
     uint64_t task_count; /* Of this shard; UINT64_MAX when endless. */
     uint32_t shard;      /* From 0. */
     uint32_t shard_count;
-    const char *unused_tag; /* One of the options' tags that no scenario has, or NULL. */
     bool is_by_seed;
     bool is_dealt; /* By what runs cost. */
     /* Both NULL, or the tasks are permuted: task i is the one that would be order[i], and places is the inverse. */

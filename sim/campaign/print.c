@@ -235,8 +235,7 @@ static void print_instead(const struct campaign_printer *printer, const struct c
 
 static void print_worst(FILE *out, const struct campaign_plan_options *plan, const struct campaign_tally *tally)
 {
-    struct campaign_miss miss;
-    if (campaign_worst_miss(tally, plan->target, &miss)) {
+    if (campaign_worst_miss(tally)) {
         struct campaign_steps steps = campaign_next_steps(plan, tally, NULL);
         print_step(out, "              replay the worst run with\n  ", steps.items);
         campaign_steps_release(&steps);
@@ -588,27 +587,21 @@ static void print_unarmed(FILE *out, const struct campaign *campaign, uint64_t a
     }
 }
 
-/* The summary line keeps its form, in which these points count as held. */
-static void print_reservations(FILE *out, const struct campaign *campaign)
+/* Counts the scenarios whose rows have this qualifier in place of "held". */
+static size_t count_qualified(const struct campaign *campaign, enum campaign_reason_kind kind)
 {
-    size_t open = 0;
-    size_t known = 0;
+    size_t count = 0;
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_verdict_reason *qualifying = campaign_qualifying_reason(&campaign->tallies[i]);
-        if (qualifying && !campaign->tallies[i].is_shard) {
-            open += qualifying->kind == CAMPAIGN_REASON_UNDECIDED_POINT;
-            known += qualifying->kind == CAMPAIGN_REASON_KNOWN_DEVIATION;
-        }
+        count += qualifying && qualifying->kind == kind;
     }
+    return count;
+}
 
-    if (open > 0) {
-        fprintf(out,
-                "undecided: %zu point%s; run more seeds or use --until-sure; with --strict, any value "
-                "outside its bounds fails\n",
-                open, open == 1 ? "" : "s");
-    }
-    if (known > 0) {
-        fprintf(out, "known to differ: %zu point%s counted as held\n", known, known == 1 ? "" : "s");
+static void print_reservations(FILE *out, const struct campaign *campaign)
+{
+    if (campaign->options->plan.shard_count <= 1 && count_qualified(campaign, CAMPAIGN_REASON_UNDECIDED_POINT) > 0) {
+        fputs("to decide the undecided points, run more seeds or use --until-sure\n", out);
     }
 }
 
@@ -628,8 +621,15 @@ void campaign_print_sum_line(FILE *out, const struct campaign *campaign)
         foreign += verdict == CAMPAIGN_VERDICT_NOT_FIT;
     }
 
+    size_t undecided = count_qualified(campaign, CAMPAIGN_REASON_UNDECIDED_POINT);
+    size_t deviating = count_qualified(campaign, CAMPAIGN_REASON_KNOWN_DEVIATION);
     fprintf(out, "%zu scenario%s: %zu held, %zu did not", campaign->tally_count,
-            campaign->tally_count == 1 ? "" : "s", good - untested, campaign->tally_count - good - idle - foreign - known);
+            campaign->tally_count == 1 ? "" : "s", good - untested - undecided - deviating,
+            campaign->tally_count - good - idle - foreign - known);
+    known += deviating;
+    if (undecided > 0) {
+        fprintf(out, ", %zu undecided", undecided);
+    }
     if (untested > 0) {
         fprintf(out, ", %zu not tested", untested);
     }

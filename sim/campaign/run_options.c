@@ -22,7 +22,7 @@ bool campaign_run_option_add(const struct campaign_option *option, struct campai
 {
     assert(option->flags & OPTION_CHANGES_RUN);
     const char **values = (void *)((char *)plan + option->offset);
-    bool replaces = option->merge == MERGE_LAST || option->merge == MERGE_WARN;
+    bool replaces = option->merge == MERGE_ONCE; /* The parser has refused a second value of the user's. */
     for (size_t slot = 0; slot < option->capacity; slot++) {
         if (!values[slot] || replaces) {
             values[slot] = value;
@@ -45,7 +45,7 @@ const struct campaign_plan_options *campaign_run_options_of(const struct campaig
 {
     for (size_t i = 0; i < plan->by_scenario_count; i++) {
         const struct campaign_plan_options *own = &plan->by_scenario[i];
-        if (strcmp(own->scenario, scenario->name) == 0 && strcmp(own->paths[0], scenario->file) == 0) {
+        if (strcmp(own->scenarios[0], scenario->name) == 0 && strcmp(own->paths[0], scenario->file) == 0) {
             return own;
         }
     }

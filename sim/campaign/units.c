@@ -5,12 +5,10 @@
 #include "sim/campaign/evidence.h"
 #include "sim/script/bindings/metric_options.h"
 
-#include <ctype.h>
 #include <math.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #define MIB 1048576.0
 
@@ -50,36 +48,6 @@ bool campaign_axis_is_time(const struct script_axis *axis)
         has_fraction = has_fraction || floor(value) != value;
     }
     return is_duration && has_fraction;
-}
-
-/* Ignores case. The list ends with NULL. */
-static bool has_word(const char *metric, const char *const *words)
-{
-    for (const char *at = metric; *at != '\0'; at++) {
-        bool starts = at == metric || !isalpha((unsigned char)at[-1]);
-        for (const char *const *word = words; starts && *word; word++) {
-            if (strncasecmp(at, *word, strlen(*word)) == 0 && !isalpha((unsigned char)at[strlen(*word)])) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-bool campaign_metric_is_gain(const char *metric, const struct campaign_declaration *declared)
-{
-    if (declared && declared->direction != CAMPAIGN_DIRECTION_GUESSED) {
-        return declared->direction == CAMPAIGN_HIGHER_IS_BETTER;
-    }
-
-    static const char *const gains[] = {"throughput",   "served", "succeeded", "success", "successes",
-                                        "availability", "kept",   "writable",  NULL};
-    static const char *const work[] = {"ops",    "operations", "requests",     "reads",
-                                       "writes", "commits",    "transactions", NULL};
-    static const char *const rates[] = {"per_second", "per_sec", "per_s", NULL};
-    static const char *const failures[] = {"failed", "lost", "rejected", NULL};
-    bool is_gain = has_word(metric, gains) || (has_word(metric, work) && has_word(metric, rates));
-    return sim_ends_with(metric, "_margin") || (is_gain && !has_word(metric, failures) && !is_time(metric));
 }
 
 const char *campaign_metric_unit(const char *metric, const struct campaign_declaration *declared)

@@ -1,4 +1,4 @@
-/* Metrics as people read them. Unless `record` has declared a metric's unit and direction, its name implies them: see
+/* Metrics as people read them. Unless `record` has declared a metric's unit, its name implies that: see
  * scenarios/manual/measurements.md. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_UNITS_H
@@ -23,8 +23,6 @@ const char *campaign_metric_unit(const char *metric, const struct campaign_decla
 /* Is it the length of an interval? A margin is in seconds too, but may be negative. */
 bool campaign_metric_is_duration(const char *metric, const struct campaign_declaration *declared);
 bool campaign_metric_is_share(const char *metric, const struct campaign_declaration *declared);
-/* Is a higher value better? Otherwise the metric is a cost. */
-bool campaign_metric_is_gain(const char *metric, const struct campaign_declaration *declared);
 /* "6.82 ms", "98 %", "1.5×", "512 bytes", "1500 keys" or a plain count. Returns `out`. */
 const char *campaign_value_text(const char *metric, const struct campaign_declaration *declared, double value,
                                 char out[CAMPAIGN_VALUE_TEXT_MAX]);

@@ -64,7 +64,7 @@ static void add_untried(struct untried_list *list, struct campaign_untried item,
 static void add_for_seeds(struct untried_list *list, enum campaign_untried_group group, const char *name)
 {
     const struct campaign_plan_options *plan = &list->campaign->options->plan;
-    bool is_narrowed = plan->faults || plan->param_count > 0 || plan->filter || plan->scenario;
+    bool is_narrowed = plan->faults || plan->param_count > 0 || plan->filters[0] || plan->scenarios[0];
     const char *remedy = is_narrowed ? "run more seeds, or select less" : "run more seeds";
     add_untried(list, (struct campaign_untried){.group = group, .enabler = CAMPAIGN_BY_SEEDS}, name, remedy);
 }

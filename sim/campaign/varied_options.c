@@ -14,8 +14,7 @@ struct point {
 
 bool campaign_is_passed_option(const struct check_evidence *evidence)
 {
-    return evidence->kind == CHECK_EVIDENCE_USED_PASSED_OPTION ||
-           evidence->kind == CHECK_EVIDENCE_IDLE_PASSED_OPTION;
+    return evidence->kind == CHECK_EVIDENCE_USED_PASSED_OPTION;
 }
 
 static bool is_same_grid(const struct campaign_tally *one, const struct campaign_tally *other)

@@ -167,8 +167,8 @@ void cmd_note_left_out(const struct campaign_plan_options *options, const struct
 bool cmd_has_own_parameters(const struct campaign_plan_options *plan);
 
 /* merging.c: what several values of one option come to. The option's row has the rule. */
-/* Warns of each option whose earlier values the command line gives in vain. */
-void cmd_warn_of_repetitions(const struct campaign_command *command);
+/* Returns false, with a message, if a value of the command line would replace an earlier one. */
+bool cmd_accept_repetitions(const struct campaign_command *command);
 /* Removes the stored values that `given` replaces, and appends its words. Warns if one value replaces several. */
 void cmd_merge_commands(struct campaign_command *stored, const struct campaign_command *given);
 

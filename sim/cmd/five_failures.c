@@ -58,7 +58,7 @@ void cmd_choose_five_failures(struct run *run, struct cmd_line *line)
     }
 
     /* A selection is from the folder that the user has named, except in the command of scenarios/run.sh. */
-    bool has_selection = options->filter || options->scenario || options->tags[0];
+    bool has_selection = options->filters[0] || options->scenarios[0] || options->tags[0];
     bool wants_both = run->printer.is_brief && run->printer.with_claims;
     if (line->word_count == 0 || !options->server || (has_selection && !wants_both)) {
         return;

@@ -178,27 +178,18 @@ static bool is_violated(const struct campaign_tally *tally)
     return campaign_verdict_of(tally) == CAMPAIGN_VERDICT_VIOLATED;
 }
 
-static bool has_untrue_condition(const struct campaign_tally *tally)
-{
-    return campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNTRUE_CONDITION) != NULL;
-}
-
 /* Requirements are checked over all runs, so the run that shows an unmet one is not among a tally's failures. If a
  * scenario fails without such a run, an older failure must not pass for its own. */
 static void remember_unmet_requirement(const struct campaign *campaign)
 {
-    bool (*const by_gravity[])(const struct campaign_tally *) = {is_violated, has_untrue_condition};
     bool has_failed = false;
-    for (size_t rank = 0; rank < sizeof by_gravity / sizeof by_gravity[0] && !has_failed; rank++) {
-        for (const struct campaign_tally *tally = campaign->tallies;
-             tally < campaign->tallies + campaign->tally_count; tally++) {
-            const struct cmd_failure unmet = {.plan = &campaign->options->plan, .tally = tally};
-            bool is_unmet = by_gravity[rank](tally);
-            if (is_unmet && cmd_last_remember(&unmet)) {
-                return;
-            }
-            has_failed |= is_unmet;
+    for (const struct campaign_tally *tally = campaign->tallies; tally < campaign->tallies + campaign->tally_count;
+         tally++) {
+        const struct cmd_failure unmet = {.plan = &campaign->options->plan, .tally = tally};
+        if (is_violated(tally) && cmd_last_remember(&unmet)) {
+            return;
         }
+        has_failed |= is_violated(tally);
     }
     if (has_failed) {
         forget();

@@ -34,8 +34,8 @@ static const char *find_narrowing_option(const struct campaign_plan_options *opt
         {"--native", options->native != NULL},
         {"--plant", options->plant != NULL},
         {"--exhaust", options->exhaust != NULL},
-        {"--scenario", options->scenario != NULL},
-        {"--filter", options->filter != NULL},
+        {"--scenario", options->scenarios[0] != NULL},
+        {"--filter", options->filters[0] != NULL},
     };
     for (size_t slot = 0; slot < sizeof candidates / sizeof candidates[0]; slot++) {
         if (candidates[slot].is_given) {

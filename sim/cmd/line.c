@@ -18,8 +18,7 @@ static bool take_option(void *target, uint32_t slot, const char *value)
 {
     struct parser *parser = target;
     const struct campaign_option *option = parser->options[slot];
-    bool is_repeated = option->merge == MERGE_ONCE && campaign_command_has(parser->command, option->id);
-    if (is_repeated || !campaign_option_accepts(option, value)) {
+    if (!campaign_option_accepts(option, value)) {
         return false;
     }
 

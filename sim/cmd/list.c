@@ -85,9 +85,11 @@ static int print_points(struct list *list, const char *const *words, uint32_t co
     char text[512];
     const char *line;
     const char *server = list->plan.options.server;
-    if (list->plan.options.filter && count == 0) {
-        words = &list->plan.options.filter;
-        count = 1;
+    if (count == 0) {
+        words = list->plan.options.filters;
+        while (count < CAMPAIGN_SELECTORS_MAX && words[count]) {
+            count++;
+        }
     }
     if (server && !cmd_plan_use_core(&list->plan, "list")) {
         return CMD_WRONG;

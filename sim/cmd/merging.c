@@ -24,21 +24,6 @@ static bool is_among(const struct campaign_word *word, const struct campaign_com
     return false;
 }
 
-void cmd_warn_of_repetitions(const struct campaign_command *command)
-{
-    for (enum campaign_option_id id = 0; id < OPTION_COUNT; id++) {
-        size_t count = 0;
-        for (size_t slot = 0; slot < command->count; slot++) {
-            const struct campaign_word *word = &command->words[slot];
-            count += campaign_word_is(word, id) && !is_among(word, command, slot);
-        }
-        if (count > 1 && campaign_option(id)->merge == MERGE_WARN) {
-            fprintf(stderr, "faultline %s: warning: %s has %zu values; only the last applies\n",
-                    command->name, campaign_option(id)->name, count);
-        }
-    }
-}
-
 /* The name that a value of MERGE_BY_NAME gives. The main binary of a server has an empty one. */
 static struct base_bytes name_of(const struct campaign_word *word)
 {
@@ -64,16 +49,19 @@ static enum cmd_file_kind kind_of(const struct campaign_word *word)
                                                         : cmd_file_kind_of(word->value);
 }
 
+static bool gives_seeds(const struct campaign_word *word)
+{
+    return campaign_word_is(word, OPTION_SEED) || campaign_word_is(word, OPTION_SEEDS);
+}
+
 static bool replaces(const struct campaign_word *given, const struct campaign_word *stored)
 {
     if (!given->option || !stored->option) {
         return false;
     }
 
-    bool is_same_option = given->option->id == stored->option->id;
+    bool is_same_option = given->option->id == stored->option->id || (gives_seeds(given) && gives_seeds(stored));
     switch (given->option->merge) {
-    case MERGE_LAST:
-    case MERGE_WARN:
     case MERGE_ONCE:
     case MERGE_WHOLE:
         return is_same_option;
@@ -85,6 +73,39 @@ static bool replaces(const struct campaign_word *given, const struct campaign_wo
         return stored->option->merge == MERGE_BY_KIND && kind_of(given) == kind_of(stored);
     }
     return false;
+}
+
+/* Commands that run one scenario, or their own checks, have no use for several selections. */
+static bool has_single_value(const struct campaign_command *command, const struct campaign_word *word)
+{
+    bool is_campaign = strcmp(command->name, "run") == 0 || strcmp(command->name, "fuzz") == 0 ||
+                       strcmp(command->name, "sweep") == 0 || strcmp(command->name, "test") == 0;
+    if (gives_seeds(word)) {
+        return !is_campaign || campaign_command_has(command, OPTION_EXHAUST) ||
+               campaign_command_has(command, OPTION_UNTIL_SURE);
+    }
+    if (campaign_word_is(word, OPTION_SCENARIO)) {
+        return !is_campaign;
+    }
+    return word->option->merge == MERGE_ONCE || word->option->merge == MERGE_BY_NAME;
+}
+
+bool cmd_accept_repetitions(const struct campaign_command *command)
+{
+    for (const struct campaign_word *word = command->words; word < command->words + command->count; word++) {
+        if (!word->option || !word->value || !has_single_value(command, word)) {
+            continue;
+        }
+
+        for (const struct campaign_word *earlier = command->words; earlier < word; earlier++) {
+            if (replaces(word, earlier) && !is_same_word(earlier, word)) {
+                fprintf(stderr, "faultline %s: %s: found a second value, expected only one; remove the other\n",
+                        command->name, word->option->name);
+                return false;
+            }
+        }
+    }
+    return true;
 }
 
 static size_t count_replacements(const struct campaign_command *given, const struct campaign_word *stored)

@@ -2,6 +2,7 @@
 #include "sim/cmd/plan.h"
 
 #include "sim/campaign/run_options.h"
+#include "sim/campaign/selection.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/cmd/cluster_files.h"
@@ -16,36 +17,22 @@
 
 static bool set_filter(void *target, const char *value)
 {
-    struct cmd_plan *plan = target;
-    plan->options.filter = value;
-    return true;
+    return campaign_selector_add(((struct cmd_plan *)target)->options.filters, value);
 }
 
 static bool set_tag(void *target, const char *value)
 {
-    struct cmd_plan *plan = target;
-    struct campaign_plan_options *options = &plan->options;
-    for (size_t i = 0; i < sizeof options->tags / sizeof options->tags[0]; i++) {
-        if (!options->tags[i] || strcmp(options->tags[i], value) == 0) {
-            options->tags[i] = value;
-            return true;
-        }
-    }
-    return false;
+    return campaign_selector_add(((struct cmd_plan *)target)->options.tags, value);
 }
 
 static bool set_claim(void *target, const char *value)
 {
-    struct cmd_plan *plan = target;
-    plan->options.claim = value;
-    return true;
+    return campaign_selector_add(((struct cmd_plan *)target)->options.claims, value);
 }
 
 static bool set_scenario(void *target, const char *value)
 {
-    struct cmd_plan *plan = target;
-    plan->options.scenario = value;
-    return true;
+    return campaign_selector_add(((struct cmd_plan *)target)->options.scenarios, value);
 }
 
 static bool set_param(void *target, const char *value)
@@ -67,23 +54,16 @@ static bool set_param(void *target, const char *value)
 
 static bool set_seed(void *target, const char *value)
 {
-    struct cmd_plan *plan = target;
-    if (!campaign_text_u64(value, &plan->options.seed_first)) {
-        return false;
-    }
-    plan->options.seed_last = plan->options.seed_first;
-    plan->options.has_seeds = true;
-    return true;
+    uint64_t seed;
+    return campaign_text_u64(value, &seed) &&
+           campaign_seeds_add(&((struct cmd_plan *)target)->options, (struct campaign_seed_range){seed, seed});
 }
 
 static bool set_seeds(void *target, const char *value)
 {
-    struct cmd_plan *plan = target;
-    if (!campaign_text_seeds(value, &plan->options.seed_first, &plan->options.seed_last)) {
-        return false;
-    }
-    plan->options.has_seeds = true;
-    return true;
+    struct campaign_seed_range range;
+    return campaign_text_seeds(value, &range.first, &range.last) &&
+           campaign_seeds_add(&((struct cmd_plan *)target)->options, range);
 }
 
 static bool set_shard(void *target, const char *value)
@@ -193,9 +173,6 @@ bool cmd_plan_find_shard(struct cmd_plan *plan, const char *command)
 
 void cmd_plan_doubt(const struct campaign_plan *plan)
 {
-    if (plan->unused_tag) {
-        fprintf(stderr, "faultline: warning: --tag: no scenario matches \"%s\"\n", plan->unused_tag);
-    }
     if (plan->is_too_short_for_snapshots) {
         fputs("faultline: warning: snapshots not tested: that needs ten seeds or more\n", stderr);
     }

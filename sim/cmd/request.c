@@ -16,24 +16,39 @@ static void add_if(struct campaign_command *command, enum campaign_option_id id,
     }
 }
 
+static void add_each(struct campaign_command *command, enum campaign_option_id id,
+                     const char *const values[CAMPAIGN_SELECTORS_MAX])
+{
+    for (size_t i = 0; i < CAMPAIGN_SELECTORS_MAX; i++) {
+        add_if(command, id, values[i]);
+    }
+}
+
+static void add_seeds(struct campaign_command *command, struct campaign_seed_range range)
+{
+    if (range.first == range.last) { /* The largest seed has no valid range. */
+        campaign_command_add_format(command, OPTION_SEED, "%" PRIu64, range.first);
+    } else {
+        campaign_command_add_format(command, OPTION_SEEDS, "%" PRIu64 "..%" PRIu64, range.first, range.last);
+    }
+}
+
 static void add_selection(struct campaign_command *command, const struct campaign_plan_options *plan)
 {
     for (uint32_t i = 0; i < plan->path_count; i++) {
         campaign_command_add_operand(command, plan->paths[i]);
     }
-    if (plan->has_seeds && plan->seed_first == plan->seed_last) { /* The largest seed has no valid range. */
-        campaign_command_add_format(command, OPTION_SEED, "%" PRIu64, plan->seed_first);
-    } else if (plan->has_seeds) {
-        campaign_command_add_format(command, OPTION_SEEDS, "%" PRIu64 "..%" PRIu64, plan->seed_first,
-                                    plan->seed_last);
+    if (plan->has_seeds) {
+        add_seeds(command, (struct campaign_seed_range){plan->seed_first, plan->seed_last});
+    }
+    for (uint32_t i = 0; i < plan->more_seed_count; i++) {
+        add_seeds(command, plan->more_seeds[i]);
     }
 
-    add_if(command, OPTION_FILTER, plan->filter);
-    for (size_t i = 0; i < sizeof plan->tags / sizeof plan->tags[0]; i++) {
-        add_if(command, OPTION_TAG, plan->tags[i]);
-    }
-    add_if(command, OPTION_CLAIM, plan->claim);
-    add_if(command, OPTION_SCENARIO, plan->scenario);
+    add_each(command, OPTION_FILTER, plan->filters);
+    add_each(command, OPTION_TAG, plan->tags);
+    add_each(command, OPTION_CLAIM, plan->claims);
+    add_each(command, OPTION_SCENARIO, plan->scenarios);
 }
 
 static struct campaign_command canonical_command(const char *name, const struct campaign_options *options,

@@ -301,7 +301,7 @@ static bool has_scenario_of_whole_server(const struct campaign_plan_options *opt
 static bool tests_whole_server(const struct run *run)
 {
     const struct campaign_plan_options *plan = &run->plan.options;
-    bool has_selection = !campaign_selects_name(plan, CAMPAIGN_FIRST_BOOT_NAME) || plan->tags[0] || plan->claim;
+    bool has_selection = !campaign_selects_name(plan, CAMPAIGN_FIRST_BOOT_NAME) || plan->tags[0] || plan->claims[0];
     bool is_ordinary = !plan->native && !plan->plant && !plan->exhaust && !plan->base_binaries[0];
     if (has_selection || !is_ordinary) {
         return false;

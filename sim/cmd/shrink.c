@@ -40,7 +40,6 @@ struct shrinking {
     uint32_t jobs;
     bool avoids_checkpoints;
     bool has_limit;
-    bool is_strict;
 };
 
 static bool has_process_core(const struct shrinking *shrinking)
@@ -357,9 +356,7 @@ static bool shrink_in_place(struct shrinking *shrinking, const struct campaign_u
                                                .param_count = plan->param_count};
     struct script_worlds *worlds = NULL;
     struct script_outcome outcome;
-    shrinking->plan.target.choices.is_strict = shrinking->is_strict; /* Only a strict run can miss an estimate. */
     script_run(unit->file, unit->scenario->number, &options, &worlds, &outcome);
-    shrinking->plan.target.choices.is_strict = false;
 
     const char *obstacle = outcome.verdict == SCRIPT_VIOLATED ? campaign_why_not_shrink(outcome.finding) : NULL;
     bool is_difference = outcome.verdict == SCRIPT_VIOLATED && script_is_difference(outcome.finding);
@@ -425,7 +422,6 @@ int cmd_shrink(struct cmd_line *line)
     int status = CMD_WRONG;
     shrinking->output = cmd_text(line, OPTION_REDUCED);
     shrinking->has_limit = cmd_has(line, OPTION_TIME);
-    shrinking->is_strict = cmd_has(line, OPTION_STRICT);
     shrinking->avoids_checkpoints = cmd_has(line, OPTION_NO_CHECKPOINTS);
     shrinking->jobs = (uint32_t)campaign_command_number(&line->command, OPTION_JOBS, campaign_cpu_count());
     shrinking->limit_ns = campaign_command_duration(&line->command, OPTION_TIME, UINT64_C(60000000000));

@@ -38,7 +38,9 @@ int cmd_start(const struct cmd *command, struct cmd_line *line, int count, char 
         return CMD_HELD;
     }
 
-    cmd_warn_of_repetitions(&line->command);
+    if (!cmd_accept_repetitions(&line->command)) {
+        return refuse(command, line);
+    }
     cmd_cluster_files_expand(&line->command);
     if (command->is_single_run && !cmd_last_expand(&line->command)) {
         return refuse(command, line);

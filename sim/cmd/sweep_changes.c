@@ -25,7 +25,7 @@ static bool is_narrowed(const struct campaign_plan_options *plan)
     for (uint32_t i = 0; i < plan->param_count; i++) {
         has_parameter |= strcmp(plan->params[i].name, PARAMETER) == 0;
     }
-    return has_parameter || plan->filter || plan->scenario || plan->is_endless;
+    return has_parameter || plan->filters[0] || plan->scenarios[0] || plan->is_endless;
 }
 
 static void show_progress(void *context, const struct campaign *campaign)

@@ -1,30 +1,11 @@
-/* A monitor in the background asserts the same thing whatever happens, so it does not show that the author meant the
- * cluster to die. An assertion refers to a lost member only in the scenario's own function, in a task that injects
- * faults, or in a task that one of those has spawned since the loss. Likewise, any other task asserts only the
- * outcome of the kinds of request that it has made or looked at. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/assertions.h"
 
 #include "sim/script/bindings/member.h"
 #include "sim/script/catalogue/reliance.h"
+#include "sim/script/strict/flow.h"
 #include "sim/world/ending/evidence/exits.h"
-#include "sim/world/ending/evidence/served.h"
 #include "sim/world/ending/evidence/used.h"
-#include "sim/world/faults/spans.h"
-
-static bool is_injecting(const struct script_run *run)
-{
-    return sim_fault_total(run->world) != run->faults_before_task;
-}
-
-uint64_t script_known_losses(const struct script_run *run)
-{
-    const struct script_task *task = run->current;
-    if (!task) {
-        return 0;
-    }
-    return sim_served_lost_members(run->world) & (is_injecting(run) ? UINT64_MAX : task->known_losses);
-}
 
 bool script_is_called_by_scenario(lua_State *lua)
 {
@@ -68,7 +49,7 @@ void script_request_used(lua_State *lua, const struct wire_request *request)
 {
     const struct script_run *run = script_state_of(lua)->run;
     if (run && run->current) {
-        run->current->known_workloads |= sim_used_workload_bit(request);
+        run->current->awaited_kinds = sim_used_kinds_of(request);
     }
     script_reliance_use(lua, request);
 }
@@ -77,7 +58,7 @@ void script_results_used(lua_State *lua)
 {
     const struct script_run *run = script_state_of(lua)->run;
     if (run && run->current) {
-        run->current->known_workloads = UINT32_MAX;
+        run->current->awaited_kinds = UINT32_MAX;
     }
 }
 
@@ -102,23 +83,27 @@ void script_lock_used(lua_State *lua, struct base_bytes name, int64_t lease)
     script_keys_used(lua, followed_by(lua, name, '/'), followed_by(lua, name, '/' + 1), lease);
 }
 
-void script_assertion_begun(struct script_run *run)
+void script_failure_returned(lua_State *lua)
 {
-    struct script_task *task = run->current;
-    if (task) {
-        bool is_in_control = task->known_losses == UINT64_MAX || is_injecting(run);
-        sim_used_asserted(run->world, is_in_control ? UINT32_MAX : task->known_workloads);
+    struct script_run *run = script_state_of(lua)->run;
+    if (!run || !run->current) {
+        return;
     }
-    run->expects++;
-    script_exits_seen(run, true);
-    sim_served_asserted(run->world);
-    sim_served_observed(run->world, script_known_losses(run));
+
+    bool is_new = (run->current->awaited_kinds & ~run->tested_kinds) != 0;
+    if (is_new && script_is_called_by_scenario(lua) && script_result_reaches_assertion(lua)) {
+        run->tested_kinds |= run->current->awaited_kinds;
+    }
 }
 
-/* It has waited for a change, so it is no monitor. */
+void script_assertion_begun(struct script_run *run)
+{
+    run->expects++;
+    script_assertion_fulfilled(run);
+}
+
 void script_assertion_fulfilled(struct script_run *run)
 {
     script_exits_seen(run, true);
-    sim_used_asserted(run->world, UINT32_MAX);
-    sim_served_observed(run->world, sim_served_lost_members(run->world));
+    sim_used_asserted(run->world, run->tested_kinds);
 }

@@ -1,4 +1,4 @@
-/* Tells the simulation which outcomes a scenario has asserted, and so means (sim/world/ending/evidence). */
+/* Tells the simulation which failures and exits a scenario has asserted, and so means (sim/world/ending/evidence). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_ASSERTIONS_H
 #define SIM_SCRIPT_ASSERTIONS_H
@@ -7,10 +7,11 @@
 
 /* The current task or a callback evaluates an assertion, or begins one that takes time. */
 void script_assertion_begun(struct script_run *run);
-/* The condition of `eventually` has become true. */
+/* The condition of `eventually` has become true, or that of `always` has stayed so. */
 void script_assertion_fulfilled(struct script_run *run);
-/* The lost members to which an assertion made now can refer, as bits by number. */
-uint64_t script_known_losses(const struct script_run *run);
+/* The running C function returns the failure of what the current task has last requested or awaited. If the script passes
+ * that result to an assertion, it declares the failure. */
+void script_failure_returned(lua_State *lua);
 /* The script reads a member's `alive`, or its `exit` if `wants_words`. */
 void script_member_state_read(lua_State *lua, sim_machine_number member, bool is_alive, bool wants_words);
 /* Tells the simulation which exits the current task has seen since it last waited or asserted. A look at the members that

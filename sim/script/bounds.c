@@ -42,16 +42,17 @@ bool script_may_lack_metric(const struct script_scenario *scenario, const char *
     return false;
 }
 
-bool script_bound_binds(const struct script_scenario *scenario, const struct script_expect *row,
-                        bool is_strict)
+bool script_bound_fits_one_run(const struct script_expect *row)
 {
-    if (row->parts || row->curve || row->other || row->over_count > 0) {
-        return false;
-    }
+    return !row->parts && !row->curve && !row->other && row->over_count == 0;
+}
+
+bool script_bound_binds(const struct script_scenario *scenario, const struct script_expect *row)
+{
     bool is_extreme = is_stat(row, "max") || is_stat(row, "min") || is_stat(row, "count");
     bool is_estimate =
         scenario->is_experiment || !isnan(row->near) || (scenario->claims && scenario->claims[0]);
-    return is_strict || is_extreme || !is_estimate;
+    return script_bound_fits_one_run(row) && (is_extreme || !is_estimate);
 }
 
 static int compare_values(const void *a, const void *b)

@@ -9,9 +9,10 @@
 void script_bound_limits(const struct script_expect *row, double *low, double *high);
 /* Is this value outside the limits, and not merely short of one that further runs may reach? */
 bool script_bound_is_broken(const struct script_expect *row, double value);
+/* Can a single run have the row's statistic? A ratio, for example, needs two points of a grid. */
+bool script_bound_fits_one_run(const struct script_expect *row);
 /* Does the row apply to any number of runs? Otherwise it is an estimate, which a small sample may miss by chance. */
-bool script_bound_binds(const struct script_scenario *scenario, const struct script_expect *row,
-                        bool is_strict);
+bool script_bound_binds(const struct script_scenario *scenario, const struct script_expect *row);
 /* Does a bound on the metric's count have the minimum 0? The scenario then expects campaigns without a value. */
 bool script_may_lack_metric(const struct script_scenario *scenario, const char *metric);
 /* The row's statistic over these values; NAN if none is of its metric. */

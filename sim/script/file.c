@@ -80,6 +80,31 @@ uint64_t script_digest_of_runs(const struct script_file *file)
     return hash;
 }
 
+enum script_file_form script_form_of(const struct script_file *file)
+{
+    const struct script_tree *tree = file->sources->items[0].tree;
+    if (!tree) {
+        return SCRIPT_FORM_MODULE;
+    }
+    for (const struct script_symbol *global = tree->globals; global; global = global->next_global) {
+        const struct script_node *use = global->uses;
+        bool declares = script_node_is_global(use, "scenario") || script_node_is_global(use, "experiment");
+        if (declares && !script_node_function(use)) {
+            return SCRIPT_FORM_DECLARATIONS;
+        }
+    }
+
+    const struct script_node *last = tree->root->first;
+    while (last && last->next) {
+        last = last->next;
+    }
+    if (!script_node_has_kind(last, SCRIPT_NODE_RETURN) || !last->first->first) {
+        return SCRIPT_FORM_NOTHING;
+    }
+    const struct script_node *result = script_node_origin(last->first->first);
+    return script_lint_field(result, "run") ? SCRIPT_FORM_OPTIONS : SCRIPT_FORM_MODULE;
+}
+
 bool script_text_of(const struct script_file *file, uint32_t place, struct script_text *out)
 {
     const struct script_sources *sources = file->sources;

@@ -489,7 +489,7 @@ void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena 
     static const char *const none[] = {NULL};
     struct script_path path = {.call = is_experiment ? "experiment" : "scenario"};
     struct script_place place = place_in_main_file(lua);
-    struct reading reading = {.seeds = 100, .failure_mode = SIM_MODE_COUNT};
+    struct reading reading = {.seeds = 100, .failure_mode = SIM_MODE_COUNT, .is_strict = true};
     script_read_table(lua, 2, &path, scenario_keys, is_experiment ? EXPERIMENT_KEYS : SCENARIO_KEYS, &reading);
     *out = (struct script_scenario){.name = script_keep(arena, lua_tostring(lua, 1)),
                                     .file = script_keep(arena, place.source->path),

@@ -170,6 +170,15 @@ struct script_text {
 };
 /* false: there is none in that place. */
 bool script_text_of(const struct script_file *file, uint32_t place, struct script_text *out);
+
+/* What the text of a file that has declared nothing amounts to. */
+enum script_file_form {
+    SCRIPT_FORM_NOTHING,
+    SCRIPT_FORM_OPTIONS,      /* It returns a table with `run`, as if that declared a scenario. */
+    SCRIPT_FORM_MODULE,       /* It returns something else. */
+    SCRIPT_FORM_DECLARATIONS, /* It declares scenarios for other targets or parameters. */
+};
+enum script_file_form script_form_of(const struct script_file *file);
 uint32_t script_count(const struct script_file *file);
 const struct script_scenario *script_get(const struct script_file *file, uint32_t number);
 /* The value of an axis at a point of the grid (from 0; the last axis turns fastest). */

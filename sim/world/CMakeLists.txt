@@ -11,6 +11,7 @@ target_sources(faultline_sim PRIVATE
     client/final_reads.c
     client/lease_reader.c
     client/hold.c
+    client/latencies.c
     client/load.c
     client/open_requests.c
     client/operation.c

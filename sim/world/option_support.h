@@ -23,7 +23,7 @@ enum sim_support {
     SIM_OPTION_PASSES,  /* The user's code gets the value, and only the runs can show whether that uses it. */
     SIM_OPTION_IF_READ, /* PASSES if the driver's source reads that field of a member; otherwise IGNORES. */
     SIM_OPTION_ALWAYS,  /* The target behaves as if the option were true. */
-    SIM_OPTION_IGNORES, /* A strict experiment is not judged, and any other script gets a warning. */
+    SIM_OPTION_IGNORES, /* An experiment is not judged, and any other script gets a warning. */
     SIM_OPTION_UNJUDGED, /* The option is ignored, and no script that sets it is judged. */
     SIM_OPTION_REFUSES,  /* The script does not apply. */
     /* sim_option_support resolves these. */

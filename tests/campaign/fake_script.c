@@ -117,6 +117,12 @@ void script_close(struct script_file *file)
     free(file);
 }
 
+enum script_file_form script_form_of(const struct script_file *file)
+{
+    (void)file;
+    return SCRIPT_FORM_MODULE;
+}
+
 bool script_text_of(const struct script_file *file, uint32_t place, struct script_text *out)
 {
     (void)file;

@@ -96,6 +96,28 @@ void campaign_retries_free(struct campaign_retries *retries)
 
 /* --- the plan --- */
 
+static void add_span(struct campaign_unit *unit, struct campaign_span span)
+{
+    if (!unit->retries) {
+        unit->retries = sim_allocate(sizeof *unit->retries);
+        unit->retries->fresh_first = unit->seed_first;
+        unit->retries->fresh_last = unit->seed_last;
+    }
+    campaign_retries_add(unit->retries, span);
+}
+
+/* Each further range is a sample of its own, so it must meet the bounds by itself. */
+static void add_further_ranges(struct campaign_plan *plan, const struct campaign_plan_options *options)
+{
+    for (struct campaign_unit *unit = plan->units; unit < plan->units + plan->unit_count; unit++) {
+        bool has_own_seeds = unit->is_first_boot || unit->scenario->exhaust;
+        for (uint32_t slot = 0; !has_own_seeds && slot < options->more_seed_count; slot++) {
+            const struct campaign_seed_range *range = &options->more_seeds[slot];
+            add_span(unit, (struct campaign_span){range->first, range->last, true});
+        }
+    }
+}
+
 static void add_spans(struct campaign_plan *plan, const struct campaign_remembered_list *list)
 {
     const struct script_scenario **scenarios =
@@ -107,17 +129,9 @@ static void add_spans(struct campaign_plan *plan, const struct campaign_remember
     for (const struct campaign_remembered *entry = list->items; entry < list->items + list->count; entry++) {
         size_t slot = campaign_remembered_find(entry, scenarios, plan->unit_count);
         struct campaign_span runs;
-        if (slot == plan->unit_count || !campaign_remembered_runs(entry, scenarios[slot], &runs)) {
-            continue;
+        if (slot < plan->unit_count && campaign_remembered_runs(entry, scenarios[slot], &runs)) {
+            add_span(&plan->units[slot], runs);
         }
-
-        struct campaign_unit *unit = &plan->units[slot];
-        if (!unit->retries) {
-            unit->retries = sim_allocate(sizeof *unit->retries);
-            unit->retries->fresh_first = unit->seed_first;
-            unit->retries->fresh_last = unit->seed_last;
-        }
-        campaign_retries_add(unit->retries, runs);
     }
     free(scenarios);
 }
@@ -134,14 +148,15 @@ static void add_tasks(struct campaign_plan *plan, size_t unit)
     free(seeds);
 }
 
-void campaign_plan_add_retries(struct campaign_plan *plan, const struct campaign_remembered_list *list)
+void campaign_plan_add_retries(struct campaign_plan *plan, const struct campaign_plan_options *options,
+                               const struct campaign_remembered_list *list)
 {
     assert(plan->retried_count == 0);
-    if (!list || list->count == 0) {
-        return;
+    add_further_ranges(plan, options);
+    if (list && list->count > 0) {
+        add_spans(plan, list);
     }
 
-    add_spans(plan, list);
     for (size_t unit = 0; unit < plan->unit_count; unit++) {
         if (plan->units[unit].retries) {
             add_tasks(plan, unit);

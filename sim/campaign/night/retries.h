@@ -1,5 +1,6 @@
-/* The remembered runs of a campaign. They are the first tasks of its plan, and join the tallies of their scenarios. A
- * remembered run belongs to shard (seed mod shards) + 1, unless it is among the fresh seeds anyway.
+/* The runs of a campaign beside its main range of seeds: remembered ones, and those of a repeated --seed or --seeds.
+ * They are the first tasks of its plan, and join the tallies of their scenarios. Such a run
+ * belongs to shard (seed mod shards) + 1, unless it is among the fresh seeds anyway.
  * Fresh seeds without an end may never reach it, so they do not count. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_NIGHT_RETRIES_H
@@ -33,7 +34,8 @@ uint64_t *campaign_retries_of_shard(const struct campaign_retries *retries, uint
 void campaign_retries_free(struct campaign_retries *retries);
 
 /* Call once, when the plan has all its units and seeds. `list` may be NULL. */
-void campaign_plan_add_retries(struct campaign_plan *plan, const struct campaign_remembered_list *list);
+void campaign_plan_add_retries(struct campaign_plan *plan, const struct campaign_plan_options *options,
+                               const struct campaign_remembered_list *list);
 /* How many of the plan's retried tasks belong to this unit. */
 uint64_t campaign_unit_retried_count(const struct campaign_plan *plan, size_t unit);
 

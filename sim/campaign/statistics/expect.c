@@ -249,15 +249,7 @@ enum campaign_demand_state campaign_expect_state(const struct campaign_tally *ta
         return CAMPAIGN_UNMET;
     }
 
-    bool is_strict_ratio =
-        expect->other && !expect->parts && !tally->is_shard && campaign_has_strict_bounds(tally);
-    if (is_strict_ratio && (value < low || value > high)) {
-        return CAMPAIGN_UNMET;
-    }
-
-    bool is_all =
-        is_whole(tally, expect) || (campaign_has_strict_bounds(tally) &&
-                                    campaign_bound_binds(tally, expect) && !tally->scenario->is_experiment);
+    bool is_all = is_whole(tally, expect);
     bool only_rises =
         !expect->other && (strcmp(expect->stat, "max") == 0 || strcmp(expect->stat, "count") == 0);
     bool only_falls = !expect->other && strcmp(expect->stat, "min") == 0;

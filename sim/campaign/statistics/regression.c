@@ -56,6 +56,22 @@ static const struct campaign_tally *find_baseline_sample(const struct campaign_t
     return found;
 }
 
+/* Less is better in all that Faultline measures itself. For a user's metric, only a duration implies that. */
+static enum campaign_direction direction_of(const struct campaign_tally *tally, const char *metric,
+                                            const struct campaign_declaration *declared)
+{
+    if (declared->direction != CAMPAIGN_NO_DIRECTION) {
+        return declared->direction;
+    }
+
+    bool is_measured = campaign_has_measurement(tally) && campaign_is_measured_metric(metric);
+    bool is_of_load = campaign_count_of(tally, 1, CHECK_EVIDENCE_LOAD_METRIC, metric, NULL) > 0;
+    if (is_measured || is_of_load || campaign_metric_is_duration(metric, declared)) {
+        return CAMPAIGN_LOWER_IS_BETTER;
+    }
+    return CAMPAIGN_NO_DIRECTION;
+}
+
 static void add_change(struct campaign_changes *changes, const struct campaign_tally *tally,
                        const char *metric, struct campaign_run_means before, struct campaign_run_means now)
 {
@@ -67,10 +83,7 @@ static void add_change(struct campaign_changes *changes, const struct campaign_t
     change.seed_first = tally->lowest_seed;
     change.seed_last = tally->highest_seed;
     change.declared = campaign_declaration_of(tally, metric);
-    bool is_measured = campaign_has_measurement(tally) && campaign_is_measured_metric(metric);
-    change.has_direction = change.declared.direction != CAMPAIGN_DIRECTION_GUESSED || is_measured ||
-                           !campaign_tally_metric(tally, metric) || /* The simulated time. */
-                           campaign_count_of(tally, 1, CHECK_EVIDENCE_LOAD_METRIC, metric, NULL) > 0;
+    change.direction = direction_of(tally, metric, &change.declared);
     if (before.count == 0 || now.count == 0) {
         change.result = CAMPAIGN_CHANGE_ONE_SIDED;
     }
@@ -94,33 +107,6 @@ static void mark_if_vanished(struct campaign_change *change, const struct campai
     }
 }
 
-/* A request that fails has no latency, so the others may even look faster. A baseline of an older release has no count
- * of such requests, so the number of latencies decides whether they are new. */
-static void mark_if_requests_fail(struct campaign_change *change, const struct campaign_tally *before,
-                                  const struct campaign_tally *now, double limit_percent)
-{
-    const struct campaign_metric *earlier = campaign_tally_metric(before, change->metric);
-    const struct campaign_metric *metric = campaign_tally_metric(now, change->metric);
-    if (!earlier || !metric || earlier->runs.count == 0 || metric->runs.count == 0) {
-        return;
-    }
-
-    double expected_count = (double)earlier->count / (double)earlier->runs.count * (double)metric->runs.count;
-    double allowed_loss = expected_count * fmin(limit_percent, 25) / 100;
-    uint64_t failed_count =
-        campaign_count_of(now, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, NULL);
-    uint64_t failed_before =
-        campaign_count_of(before, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, metric->name, NULL);
-    double expected_failures =
-        (double)failed_before / (double)earlier->runs.count * (double)metric->runs.count;
-
-    bool has_thinned = (double)metric->count < expected_count - allowed_loss;
-    if (has_thinned && (double)failed_count > expected_failures + allowed_loss) {
-        change->failed_request_count = failed_count;
-        change->latency_count = metric->count;
-    }
-}
-
 static void add_scenario(struct campaign_changes *changes, const struct campaign_tally *before,
                          const struct campaign_tally *now)
 {
@@ -138,7 +124,6 @@ static void add_scenario(struct campaign_changes *changes, const struct campaign
     }
     for (size_t i = first; i < changes->count; i++) {
         mark_if_vanished(&changes->items[i], before, now, changes->limit_percent);
-        mark_if_requests_fail(&changes->items[i], before, now, changes->limit_percent);
     }
     add_change(changes, now, "simulated_time", before->held_times, now->held_times);
 
@@ -184,7 +169,10 @@ static double for_worse(double (*test)(struct campaign_sample low, struct campai
 {
     struct campaign_sample before = {change->runs_before.values, change->runs_before.count};
     struct campaign_sample now = {change->runs_now.values, change->runs_now.count};
-    return campaign_metric_is_gain(change->metric, &change->declared) ? test(now, before) : test(before, now);
+    if (change->direction == CAMPAIGN_NO_DIRECTION) {
+        return fmin(test(now, before), test(before, now));
+    }
+    return change->direction == CAMPAIGN_HIGHER_IS_BETTER ? test(now, before) : test(before, now);
 }
 
 /* The smallest k for which at most k metrics could reach a k-th of the rate. */
@@ -225,18 +213,9 @@ static bool has_moved(bool is_upwards, double before, double now, double limit_p
 
 static bool is_beyond(const struct campaign_change *change, double before, double now, double limit_percent)
 {
-    return has_moved(!campaign_metric_is_gain(change->metric, &change->declared), before, now, limit_percent);
-}
-
-static void doubt_direction(struct campaign_change *change, struct campaign_quantiles before,
-                            struct campaign_quantiles now, double limit_percent)
-{
-    bool is_gain = campaign_metric_is_gain(change->metric, &change->declared);
-    bool has_median_moved = has_moved(is_gain, before.median, now.median, limit_percent);
-    change->guessed.before = has_median_moved ? before.median : before.mean;
-    change->guessed.now = has_median_moved ? now.median : now.mean;
-    change->guessed.is_beyond_limit =
-        has_moved(is_gain, change->guessed.before, change->guessed.now, limit_percent);
+    bool has_risen = change->direction != CAMPAIGN_HIGHER_IS_BETTER && has_moved(true, before, now, limit_percent);
+    bool has_fallen = change->direction != CAMPAIGN_LOWER_IS_BETTER && has_moved(false, before, now, limit_percent);
+    return has_risen || has_fallen;
 }
 
 static enum campaign_change_result decide(struct campaign_change *change, double limit_percent, double shares)
@@ -247,9 +226,6 @@ static enum campaign_change_result decide(struct campaign_change *change, double
     change->before = change->is_mean ? before.mean : before.median;
     change->now = change->is_mean ? now.mean : now.median;
     bool is_worse = is_beyond(change, change->before, change->now, limit_percent);
-    if (!is_worse && !change->has_direction) {
-        doubt_direction(change, before, now, limit_percent);
-    }
     if (campaign_rank_test_size_floor(change->runs_before.count, change->runs_now.count) * shares >
         false_alarm_rate) {
         return is_worse ? CAMPAIGN_CHANGE_UNDECIDED : CAMPAIGN_CHANGE_FEW_RUNS;
@@ -260,7 +236,10 @@ static enum campaign_change_result decide(struct campaign_change *change, double
     /* An approximation of the test can fall below what is possible. */
     double p_value = fmax(for_worse(campaign_rank_test, change), for_worse(campaign_rank_test_floor, change));
     change->p_value = fmin(1, p_value * shares);
-    return change->p_value <= false_alarm_rate ? CAMPAIGN_CHANGE_REGRESSED : CAMPAIGN_CHANGE_INSIGNIFICANT;
+    if (change->p_value > false_alarm_rate) {
+        return CAMPAIGN_CHANGE_INSIGNIFICANT;
+    }
+    return change->direction == CAMPAIGN_NO_DIRECTION ? CAMPAIGN_CHANGE_MOVED : CAMPAIGN_CHANGE_REGRESSED;
 }
 
 struct campaign_changes *campaign_changes_new(const struct campaign *before, const struct campaign *now,
@@ -309,17 +288,6 @@ const struct campaign_change *campaign_first_vanished(const struct campaign_chan
     for (size_t i = 0; i < changes->count; i++) {
         if (changes->items[i].expected_runs > 0) {
             return &changes->items[i];
-        }
-    }
-    return NULL;
-}
-
-const struct campaign_change *campaign_first_with_failed_requests(const struct campaign_changes *changes)
-{
-    for (const struct campaign_change *change = changes->items; change < changes->items + changes->count;
-         change++) {
-        if (change->failed_request_count > 0) {
-            return change;
         }
     }
     return NULL;

@@ -9,6 +9,7 @@ enum campaign_change_result {
     CAMPAIGN_CHANGE_WITHIN,        /* Better, or worse by no more than the limit. */
     CAMPAIGN_CHANGE_INSIGNIFICANT, /* Beyond the limit, but chance can explain it. */
     CAMPAIGN_CHANGE_REGRESSED,
+    CAMPAIGN_CHANGE_MOVED,     /* Beyond the limit, but nothing says which way is better. */
     CAMPAIGN_CHANGE_FEW_RUNS,  /* No values could be significant with so few runs. */
     CAMPAIGN_CHANGE_UNDECIDED, /* Likewise, but the metric is beyond the limit. */
     CAMPAIGN_CHANGE_ONE_SIDED  /* Only one of the campaigns has the metric. */
@@ -28,13 +29,7 @@ struct campaign_change {
     struct campaign_declaration declared;
     size_t
         expected_runs; /* If the metric has vanished from the runs that should have it, their number; else 0. */
-    uint64_t failed_request_count; /* Of a load whose latencies have thinned out beyond the limit; else 0. */
-    uint64_t latency_count;        /* Of that load. */
-    bool has_direction;            /* `record` has declared one, or the metric is one of Faultline's own. */
-    struct {
-        bool is_beyond_limit; /* The metric passed the limit in the direction that its name calls good, */
-        double before, now;   /* by these medians or means. */
-    } guessed;
+    enum campaign_direction direction;
     uint64_t seed_first, seed_last; /* The sample's seeds; a night compares each sample by itself. */
     bool has_other_seeds;           /* The baseline's runs are of other seeds than the sample's. */
 };
@@ -55,7 +50,5 @@ struct campaign_changes *campaign_changes_new(const struct campaign *before, con
 void campaign_changes_free(struct campaign_changes *changes);
 /* Returns NULL if the campaign has each metric of its baseline. */
 const struct campaign_change *campaign_first_vanished(const struct campaign_changes *changes);
-/* Returns NULL unless a load has lost latencies to requests that newly fail. */
-const struct campaign_change *campaign_first_with_failed_requests(const struct campaign_changes *changes);
 
 #endif

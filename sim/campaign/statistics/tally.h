@@ -36,7 +36,7 @@ struct campaign_run_means {
     uint64_t last_count; /* Of the values in the last mean. */
 };
 
-enum campaign_direction { CAMPAIGN_DIRECTION_GUESSED, CAMPAIGN_HIGHER_IS_BETTER, CAMPAIGN_LOWER_IS_BETTER };
+enum campaign_direction { CAMPAIGN_NO_DIRECTION, CAMPAIGN_HIGHER_IS_BETTER, CAMPAIGN_LOWER_IS_BETTER };
 
 /* What `record` has declared. All zero: the metric's name decides. */
 struct campaign_declaration {

@@ -3,25 +3,16 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/nearest.h"
-#include "sim/campaign/counts.h"
 #include "sim/campaign/statistics/expect.h"
-#include "sim/check/evidence.h"
 #include "sim/script/bounds.h"
-#include "sim/script/run/inputs.h"
-#include "sim/world/target/target.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-bool campaign_has_strict_bounds(const struct campaign_tally *tally)
-{
-    return campaign_count_of(tally, 1, CHECK_EVIDENCE_STRICT_BOUNDS, "", NULL) > 0;
-}
-
 bool campaign_bound_binds(const struct campaign_tally *tally, const struct script_expect *row)
 {
-    return !tally->is_shard && script_bound_binds(tally->scenario, row, campaign_has_strict_bounds(tally));
+    return !tally->is_shard && script_bound_binds(tally->scenario, row);
 }
 
 void campaign_worst_add(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)
@@ -29,7 +20,7 @@ void campaign_worst_add(struct campaign_tally *tally, uint64_t seed, const struc
     for (uint32_t slot = 0; slot < tally->scenario->expect_count; slot++) {
         const struct script_expect *row = &tally->scenario->expects[slot];
         double value = script_bound_value(row, outcome->metrics, outcome->metric_count);
-        if (!script_bound_binds(tally->scenario, row, true) || !script_bound_is_broken(row, value)) {
+        if (!script_bound_fits_one_run(row) || !script_bound_is_broken(row, value)) {
             continue;
         }
 
@@ -57,18 +48,18 @@ const struct campaign_point *campaign_worst_of(const struct campaign_tally *tall
     return NULL;
 }
 
-static bool is_decided_by_one_run(const struct script_scenario *scenario, const struct script_expect *row)
+static bool is_decided_by_one_run(const struct script_expect *row)
 {
     bool is_extreme =
         strcmp(row->stat, "max") == 0 || strcmp(row->stat, "min") == 0 || strcmp(row->stat, "count") == 0;
-    return is_extreme && script_bound_binds(scenario, row, true);
+    return is_extreme && script_bound_fits_one_run(row);
 }
 
 bool campaign_run_breaks_bound(const struct script_scenario *scenario, const struct script_outcome *outcome)
 {
     for (uint32_t slot = 0; slot < scenario->expect_count; slot++) {
         const struct script_expect *row = &scenario->expects[slot];
-        if (is_decided_by_one_run(scenario, row) &&
+        if (is_decided_by_one_run(row) &&
             script_bound_is_broken(row, script_bound_value(row, outcome->metrics, outcome->metric_count))) {
             return true;
         }
@@ -78,7 +69,7 @@ bool campaign_run_breaks_bound(const struct script_scenario *scenario, const str
 
 bool campaign_is_broken_by_run(const struct campaign_tally *tally, const struct script_expect *row)
 {
-    return is_decided_by_one_run(tally->scenario, row) && campaign_worst_of(tally, row) != NULL;
+    return is_decided_by_one_run(row) && campaign_worst_of(tally, row) != NULL;
 }
 
 const char *campaign_nearest_metric(const struct campaign_tally *tally, const char *name)
@@ -92,19 +83,14 @@ const char *campaign_nearest_metric(const struct campaign_tally *tally, const ch
     return nearest;
 }
 
-bool campaign_worst_miss(const struct campaign_tally *tally, const struct sim_target *target,
-                         struct campaign_miss *out)
+const struct campaign_point *campaign_worst_miss(const struct campaign_tally *tally)
 {
     for (uint32_t i = 0; i < tally->scenario->expect_count; i++) {
         const struct script_expect *row = &tally->scenario->expects[i];
         const struct campaign_point *worst = campaign_worst_of(tally, row);
         if (worst && campaign_expect_state(tally, row) == CAMPAIGN_UNMET) {
-            bool is_strict = campaign_has_strict_bounds(tally) || (target && target->choices.is_strict);
-            *out =
-                (struct campaign_miss){.seed = worst->seed,
-                                       .needs_strict = !script_bound_binds(tally->scenario, row, is_strict)};
-            return true;
+            return worst;
         }
     }
-    return false;
+    return NULL;
 }

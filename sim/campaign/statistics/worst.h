@@ -5,7 +5,6 @@
 
 #include "sim/campaign/statistics/tally.h"
 
-bool campaign_has_strict_bounds(const struct campaign_tally *tally);
 /* Does the row apply to however many runs the tally has? */
 bool campaign_bound_binds(const struct campaign_tally *tally, const struct script_expect *row);
 void campaign_worst_add(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome);
@@ -19,14 +18,8 @@ bool campaign_is_broken_by_run(const struct campaign_tally *tally, const struct 
 /* The recorded metric whose name is closest, or NULL. */
 const char *campaign_nearest_metric(const struct campaign_tally *tally, const char *name);
 
-struct campaign_miss {
-    uint64_t seed;
-    bool needs_strict; /* Only a strict replay holds a single run to an estimate. */
-};
-
-/* Finds the worst run of the first missed bound that has one. `target` may be NULL. */
-bool campaign_worst_miss(const struct campaign_tally *tally, const struct sim_target *target,
-                         struct campaign_miss *out);
+/* The worst run of the first missed bound that has one, or NULL. */
+const struct campaign_point *campaign_worst_miss(const struct campaign_tally *tally);
 
 /* The tallies of a ratio's dividend and divisor. Each may be NULL. */
 void campaign_ratio_points(const struct campaign_tally *tally, const struct script_expect *expect,

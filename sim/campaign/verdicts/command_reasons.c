@@ -7,22 +7,18 @@
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/campaign/verdicts/shortfalls.h"
 
-/* A wrong guess would let a regression of any size pass. */
-static void add_guessed_direction(struct campaign_reasons *list, const struct campaign_change *change)
+static void add_missing_direction(struct campaign_reasons *list, const struct campaign_change *change)
 {
     char before[CAMPAIGN_VALUE_TEXT_MAX];
     char now[CAMPAIGN_VALUE_TEXT_MAX];
     char sentence[SCRIPT_TEXT_MAX];
-    bool is_gain = campaign_metric_is_gain(change->metric, &change->declared);
     (void)snprintf(sentence, sizeof sentence,
-                   "--max-regression: %.100s of \"%.150s\" %s from %s to %s, which passes only because its "
-                   "name suggests "
-                   "that %s is better; declare the direction with record(name, value, { better = … })",
-                   change->metric, change->scenario->name, is_gain ? "rose" : "fell",
-                   campaign_value_text(change->metric, &change->declared, change->guessed.before, before),
-                   campaign_value_text(change->metric, &change->declared, change->guessed.now, now),
-                   is_gain ? "higher" : "lower");
-    campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_GUESSED_DIRECTION, sentence));
+                   "--max-regression: %.100s of \"%.150s\" went from %s to %s; say which way is better, with "
+                   "record(name, value, { better = \"higher\" }) or \"lower\"",
+                   change->metric, change->scenario->name,
+                   campaign_value_text(change->metric, &change->declared, change->before, before),
+                   campaign_value_text(change->metric, &change->declared, change->now, now));
+    campaign_reasons_add(list, campaign_reason_of(CAMPAIGN_REASON_MISSING_DIRECTION, sentence));
 }
 
 struct campaign_reasons *campaign_regression_reasons(const struct campaign_changes *changes)
@@ -42,8 +38,8 @@ struct campaign_reasons *campaign_regression_reasons(const struct campaign_chang
         campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
     }
     for (size_t slot = 0; slot < changes->count; slot++) {
-        if (changes->items[slot].guessed.is_beyond_limit) {
-            add_guessed_direction(list, &changes->items[slot]);
+        if (changes->items[slot].result == CAMPAIGN_CHANGE_MOVED) {
+            add_missing_direction(list, &changes->items[slot]);
         }
     }
     return list;

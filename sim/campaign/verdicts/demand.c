@@ -142,7 +142,6 @@ static void judge_shows(const struct campaign_tally *tally, struct campaign_dema
 void campaign_demand_get(const struct campaign_tally *tally, size_t slot, struct campaign_demand *out)
 {
     out->plain_at = 0;
-    out->is_unused_input = false;
     assert(slot < campaign_demand_count(tally));
     *out = (struct campaign_demand){0};
     if (has_arms(tally)) {
@@ -156,8 +155,6 @@ void campaign_demand_get(const struct campaign_tally *tally, size_t slot, struct
     }
     if (slot < tally->sometimes_count) {
         judge_sometimes(tally, &tally->sometimes[slot], out);
-        out->is_unused_input = tally->unused && tally->unused->kind == CHECK_EVIDENCE_USED_SOMETIMES &&
-                               strcmp(tally->unused->subject, tally->sometimes[slot].name) == 0;
         return;
     }
     slot -= tally->sometimes_count;

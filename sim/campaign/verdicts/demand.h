@@ -11,7 +11,6 @@ struct campaign_demand {
     enum campaign_demand_state state;
     char sentence[512];
     size_t plain_at; /* Where the sentence begins without the name of the scenario's option. */
-    bool is_unused_input; /* The tally's `unused` says the same. */
 };
 
 /* How many demands a closed tally has, and the one in slot `slot`. */

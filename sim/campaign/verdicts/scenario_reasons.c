@@ -72,9 +72,6 @@ static enum campaign_reason_kind kind_of_input(const struct check_evidence *inpu
     if (input->kind == CHECK_EVIDENCE_USED_METRIC) {
         return CAMPAIGN_REASON_MISSING_METRIC;
     }
-    if (input->kind == CHECK_EVIDENCE_USED_SOMETIMES) {
-        return CAMPAIGN_REASON_UNTRUE_CONDITION;
-    }
     if (campaign_input_is_mistake(input)) {
         return CAMPAIGN_REASON_UNUSED_OPTION;
     }
@@ -165,7 +162,6 @@ static void add_demands(struct campaign_reasons *list, const struct campaign_tal
             campaign_reason_of(kind_of_demand(tally, slot, demand.state), demand.sentence);
         reason.demand_slot = slot;
         reason.plain_at = demand.plain_at;
-        reason.is_restated = demand.is_unused_input;
         campaign_reasons_add(list, reason);
     }
 }

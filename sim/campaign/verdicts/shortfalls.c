@@ -29,9 +29,6 @@ struct campaign_verdict_reason campaign_shortfall_reason(const struct campaign_s
 
 /* --- bounds --- */
 
-/* A load that has lost more of its requests has met an outage. The manual states this threshold. */
-enum { LOST_PERCENT_MAX = 5 };
-
 static bool is_stat(const struct script_expect *row, const char *stat)
 {
     return strcmp(row->stat, stat) == 0;
@@ -104,8 +101,7 @@ static uint64_t count_negative_durations(const struct campaign_tally *tally, con
 
 /* What a bound's metric lacks. */
 struct absent {
-    uint64_t failed_count;    /* Requests of a load that failed or never ended. */
-    uint64_t held_back_count; /* Requests that a closed loop did not send meanwhile. */
+    uint64_t failed_count; /* Failed requests, for which a results file of 0.15.0 or earlier has no latency. */
     uint64_t run_count;       /* Runs that held without a value; */
     uint64_t missing_count;   /* of these, the ones that were cut short or had a setback. */
     bool may_break_bound;
@@ -117,7 +113,6 @@ static struct absent count_absent(const struct campaign_tally *tally, const stru
     assert(metric->held_run_count <= tally->held);
     struct absent absent = {
         .failed_count = campaign_count_of(tally, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, row->of, NULL),
-        .held_back_count = campaign_count_of(tally, 1, CHECK_EVIDENCE_REQUESTS_HELD_BACK, row->of, NULL),
         .run_count = tally->held - metric->held_run_count};
     uint64_t chosen_count = campaign_count_of(tally, 1, CHECK_EVIDENCE_UNRECORDED_BY_CHOICE, row->of, NULL);
     if (absent.run_count > chosen_count) { /* A run that is not judged may be among those. */
@@ -132,29 +127,17 @@ static struct absent count_absent(const struct campaign_tally *tally, const stru
     return absent;
 }
 
-/* `shortfall` has the check, and says whether the scenario is strict. */
+/* `shortfall` has the check. */
 static void add_failed_requests(struct campaign_reasons *list, const struct campaign_metric *metric,
                                 const struct absent *absent, struct campaign_shortfall shortfall)
 {
-    uint64_t lost_count = absent->failed_count + absent->held_back_count;
-    bool is_outage = lost_count * 100 > (metric->count + lost_count) * LOST_PERCENT_MAX;
     shortfall.kind = CAMPAIGN_REASON_FAILED_REQUESTS;
     shortfall.covered = metric->count;
     shortfall.demanded = metric->count + absent->failed_count;
-    shortfall.decides &= is_outage && absent->may_break_bound;
-
-    struct sim_text sentence = sim_text_in(shortfall.sentence, sizeof shortfall.sentence);
-    sim_text_add(&sentence,
-                 "%s: only %" PRIu64 " of %" PRIu64
-                 " requests have a latency, since the others failed or never ended",
-                 shortfall.check, shortfall.covered, shortfall.demanded);
-    if (absent->held_back_count > 0) {
-        sim_text_add(&sentence, "; the load would have sent about %" PRIu64 " more meanwhile",
-                     absent->held_back_count);
-    }
-    if (is_outage) {
-        sim_text_add(&sentence, "; that is an outage, with over %d %% lost", LOST_PERCENT_MAX);
-    }
+    sim_text_append(shortfall.sentence, sizeof shortfall.sentence,
+                    "%s: the stored runs have a latency for only %" PRIu64 " of %" PRIu64
+                    " requests, since the others failed; run them again",
+                    shortfall.check, shortfall.covered, shortfall.demanded);
     campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
 }
 
@@ -238,7 +221,7 @@ static void add_shortfalls_in(struct campaign_reasons *list, const struct campai
         return;
     }
 
-    struct campaign_shortfall shortfall = {.decides = campaign_has_strict_bounds(tally)};
+    struct campaign_shortfall shortfall = {.decides = true};
     sim_text_append(shortfall.check, sizeof shortfall.check, "expect %s of %s", row->stat, row->of);
     if (find_negative_durations(tally, row, metric, &shortfall) || find_open_gaps(tally, row, &shortfall)) {
         campaign_reasons_add(list, campaign_shortfall_reason(&shortfall));
@@ -246,7 +229,7 @@ static void add_shortfalls_in(struct campaign_reasons *list, const struct campai
     }
 
     struct absent absent = count_absent(tally, row, metric);
-    if (absent.failed_count > 0) {
+    if (absent.failed_count > 0 && absent.may_break_bound) {
         add_failed_requests(list, metric, &absent, shortfall);
     }
     if (absent.run_count > 0) {
@@ -274,7 +257,7 @@ static bool find_checker_shortfall(const struct campaign_tally *tallies, size_t 
                                    enum check_judge checker, struct campaign_shortfall *out)
 {
     const char *name = check_info(checker)->name;
-    *out = (struct campaign_shortfall){.kind = CAMPAIGN_REASON_IDLE_CHECKER};
+    *out = (struct campaign_shortfall){.kind = CAMPAIGN_REASON_IDLE_CHECKER, .decides = true};
     for (const struct campaign_tally *tally = tallies; tally < tallies + tally_count; tally++) {
         bool has_failed_run =
             tally->violated + tally->wrong + tally->unjudged > 0; /* Such a run ends early. */
@@ -283,7 +266,6 @@ static bool find_checker_shortfall(const struct campaign_tally *tallies, size_t 
             return false;
         }
         out->demanded += campaign_count_of(tally, 1, CHECK_EVIDENCE_NAMED_CHECKER, name, NULL);
-        out->decides |= campaign_count_of(tally, 1, CHECK_EVIDENCE_STRICT_CHECKERS, "", NULL) > 0;
     }
 
     sim_text_append(out->check, sizeof out->check, "--checks %s", name);
@@ -316,7 +298,6 @@ bool campaign_regression_shortfall(const struct campaign_changes *changes, struc
                                        .demanded = changes->compared_count + 1,
                                        .decides = true};
     const struct campaign_change *vanished = campaign_first_vanished(changes);
-    const struct campaign_change *failing = campaign_first_with_failed_requests(changes);
     if (vanished) {
         out->covered = vanished->runs_now.count;
         out->demanded = vanished->expected_runs;
@@ -324,13 +305,6 @@ bool campaign_regression_shortfall(const struct campaign_changes *changes, struc
                         "--max-regression: %.100s of \"%.150s\", which the baseline has, is in only %" PRIu64
                         " of %" PRIu64 " runs",
                         vanished->metric, vanished->scenario->name, out->covered, out->demanded);
-    } else if (failing) {
-        out->covered = failing->latency_count;
-        out->demanded = failing->latency_count + failing->failed_request_count;
-        sim_text_append(out->sentence, sizeof out->sentence,
-                        "--max-regression: only %" PRIu64 " of %" PRIu64
-                        " requests of \"%.150s\" have a %.100s, since more fail than in the baseline",
-                        out->covered, out->demanded, failing->scenario->name, failing->metric);
     } else if (changes->compared_count == 0) {
         out->kind = CAMPAIGN_REASON_UNDECIDED_METRIC;
         sim_text_append(out->sentence, sizeof out->sentence, "--max-regression could compare no metric");

@@ -1,14 +1,13 @@
 /* A check that a user demands must cover what it claims. Each such check says here how much it has covered of how much was
- * demanded. That decides in a strict scenario and under --max-regression:
+ * demanded. A shortfall leaves the scenario not judged:
  *
  *     check               covered                              of
  *     a bound             runs with a value of its metric      the runs that held
- *                         requests with a latency              the requests of a load that records it
  *                         durations that are not negative      the values, if the bound has only a maximum
  *     --checks NAME       runs in which it examined anything   all runs; one is enough
  *     --max-regression    metrics that the campaign still has  the metrics of the baseline
  *
- * Two shortfalls of a bound never decide: the loss of a few requests, and a run whose script chose not to record a value.
+ * A run whose script chose not to record a value gives only a note.
  * An input that no run has used at all is the subject of inputs.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_VERDICTS_SHORTFALLS_H

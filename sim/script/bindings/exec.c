@@ -48,6 +48,9 @@ static int push_result(lua_State *lua, int status, lua_KContext context)
     (void)status;
     script_reliance_use_tool(lua, wait->machine, wait->sent_ns);
     log_result(lua, wait);
+    if (wait->number != 0) {
+        script_failure_returned(lua);
+    }
     lua_createtable(lua, 0, 3);
     script_reply_mark(lua, SCRIPT_REPLY_EXEC);
     lua_pushinteger(lua, (lua_Integer)wait->number);

@@ -258,6 +258,7 @@ static int asked(lua_State *lua, int status, lua_KContext context)
     }
     if (now_ns >= poll->deadline_ns) {
         if (poll->is_always) {
+            script_assertion_fulfilled(run);
             return 0;
         }
         fail_poll(lua, poll);

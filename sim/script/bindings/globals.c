@@ -97,9 +97,7 @@ static int call_spawn(lua_State *lua)
     }
     script_check_function(lua, 1, "spawn(fn)");
 
-    uint64_t losses = script_known_losses(run);
     struct script_task *task = script_run_spawn(lua, run, lua_gettop(lua) - 1);
-    task->known_losses = losses;
     task->is_background = is_background;
     script_handle_push(lua, task);
     return 1;

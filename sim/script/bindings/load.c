@@ -7,11 +7,11 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/metric_options.h"
-#include "sim/script/bounds.h"
 #include "sim/script/cluster/description.h"
 #include "sim/script/cluster/sites.h"
 #include "sim/script/file.h"
 #include "sim/script/lines/log.h"
+#include "sim/script/strict/flow.h"
 #include "sim/script/tape/marks.h"
 #include "sim/world/activity/activity.h"
 #include "sim/world/ending/evidence/used.h"
@@ -77,6 +77,7 @@ static void read_load(lua_State *lua, int table, struct script_path path, const 
         OPTION("keys", SCRIPT_U32, keys, 1, 10000000),
         OPTION("value", SCRIPT_U32, value_bytes, 0, 1048576),
         OPTION("serializable", SCRIPT_BOOL, is_serializable, 0, 0),
+        OPTION("raw", SCRIPT_BOOL, is_raw, 0, 0),
         OPTION("pinned", SCRIPT_BOOL, is_pinned, 0, 0),
         OPTION("timeout", SCRIPT_NS, client.timeout_ns, 1, 0),
         {"rate", SCRIPT_NUMBER, offsetof(struct load_reading, rate), 0, 0, NULL},
@@ -133,11 +134,6 @@ void script_load_check_described(lua_State *lua, const struct sim_site_options *
 
 struct latency_metric {
     struct script_run *run;
-    uint32_t closed_clients; /* 0 if the load has a rate. */
-    uint64_t success_count;
-    uint64_t success_ns;    /* The sum of their latencies. */
-    uint64_t failure_count; /* Since the last success, */
-    uint64_t counted_ns;    /* and up to when count_held_back has covered them. */
     char name[];
 };
 
@@ -145,63 +141,13 @@ static void record_latency(void *context, uint64_t latency_ns)
 {
     struct latency_metric *metric = context;
     script_metric_add(metric->run, metric->name, (double)latency_ns / 1e9);
-    metric->success_count++;
-    metric->success_ns += latency_ns;
-    metric->failure_count = 0;
-}
-
-/* A closed loop sends almost nothing during an outage, so its few failures stand for the requests that it would have sent
- * at its usual pace. One failure for each client is no outage: those requests were in flight when a fault struck. */
-static void count_held_back(struct latency_metric *metric)
-{
-    uint64_t now_ns = sim_world_now(metric->run->world);
-    if (metric->failure_count++ == 0) {
-        metric->counted_ns = now_ns;
-    }
-    if (metric->closed_clients == 0 || metric->failure_count <= metric->closed_clients || metric->success_ns == 0) {
-        return;
-    }
-
-    uint64_t interval_ns = metric->success_ns / metric->success_count / metric->closed_clients + 1;
-    uint64_t count = (now_ns - metric->counted_ns) / interval_ns;
-    metric->counted_ns += count * interval_ns;
-    if (count > 1) { /* The failed request has been counted. */
-        check_evidence_count(sim_world_check(metric->run->world), CHECK_EVIDENCE_REQUESTS_HELD_BACK, metric->name, count - 1);
-    }
-}
-
-/* A request that is merely in flight at the end has broken no bound, unless it is already older than one allows. */
-static void count_miss(void *context, uint64_t age_ns)
-{
-    struct latency_metric *metric = context;
-    const struct script_scenario *scenario = metric->run->scenario;
-    bool is_missing = age_ns == UINT64_MAX;
-    for (uint32_t slot = 0; slot < scenario->expect_count; slot++) {
-        double low;
-        double high;
-        script_bound_limits(&scenario->expects[slot], &low, &high);
-        is_missing |= (double)age_ns / 1e9 > high && strcmp(scenario->expects[slot].of, metric->name) == 0;
-    }
-
-    if (is_missing) {
-        check_evidence_count(sim_world_check(metric->run->world), CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY,
-                             metric->name, 1);
-    }
-    if (age_ns == UINT64_MAX) {
-        count_held_back(metric);
-    }
 }
 
 /* The registry owns the result, since a load outlives its Lua object. */
-static struct latency_metric *new_latency_metric(lua_State *lua, struct script_run *run,
-                                                 const struct load_reading *reading)
+static struct latency_metric *new_latency_metric(lua_State *lua, struct script_run *run, const char *name)
 {
-    const char *name = reading->metric;
     struct latency_metric *metric = lua_newuserdatauv(lua, sizeof *metric + strlen(name) + 1, 0);
     *metric = (struct latency_metric){.run = run};
-    if (reading->options.rate_millihertz == 0) {
-        metric->closed_clients = reading->options.clients;
-    }
     memcpy(metric->name, name, strlen(name) + 1);
     (void)luaL_ref(lua, LUA_REGISTRYINDEX);
     return metric;
@@ -218,9 +164,8 @@ int script_cluster_load(lua_State *lua)
     read_described(lua, sites, &reading);
     read_load(lua, 2, (struct script_path){.call = "c:load"}, sites, &reading);
     if (reading.metric) {
-        reading.options.on_success = record_latency;
-        reading.options.on_miss = count_miss;
-        reading.options.context = new_latency_metric(lua, run, &reading);
+        reading.options.on_latency = record_latency;
+        reading.options.context = new_latency_metric(lua, run, reading.metric);
         check_evidence_count(sim_world_check(run->world), CHECK_EVIDENCE_LOAD_METRIC, reading.metric, 1);
         sim_activity_begin_recording(run->world);
     }
@@ -276,17 +221,34 @@ static int call_latency(lua_State *lua)
     return 1;
 }
 
+static void note_count_read(lua_State *lua, size_t field, const struct sim_load_counts *counts)
+{
+    struct script_run *run = script_state_of(lua)->run;
+    if (!run) {
+        return;
+    }
+
+    run->has_read_unknown |= field == FIELD_unknown;
+    bool hides_unknown = field == FIELD_failed && counts->unknown > 0 && !run->has_read_unknown;
+    if (hides_unknown && !script_field_may_be_too_small(lua, "failed")) {
+        (void)script_where(lua, &run->failed_read, NULL);
+    }
+
+    bool counts_outcomes = field == FIELD_ok || field == FIELD_failed || field == FIELD_unknown;
+    if (counts_outcomes && counts->ok == 0 && counts->failed + counts->unknown > 0 && !run->is_load_tested &&
+        script_field_reaches_assertion(lua, script_load_class.fields[field])) {
+        run->is_load_tested = true;
+        run->tested_kinds = UINT32_MAX;
+    }
+}
+
 static void get_load(lua_State *lua, const void *object, size_t field)
 {
     const struct load_object *load = object;
     struct sim_load_counts counts;
     note_use(lua);
     sim_load_counts(load->load, &counts);
-    struct script_run *run = script_state_of(lua)->run;
-    if (run) {
-        run->has_read_unknown |= field == FIELD_unknown;
-        run->has_read_failed_beside_unknown |= field == FIELD_failed && counts.unknown > 0;
-    }
+    note_count_read(lua, field, &counts);
 
     uint64_t value = 0;
     switch ((enum load_field)field) {

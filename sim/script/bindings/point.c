@@ -15,6 +15,7 @@
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/triggers.h"
+#include "sim/script/strict/fault_calls.h"
 #include "sim/script/strict/idle_callbacks.h"
 #include "sim/script/strict/mistakes.h"
 #include "sim/script/strict/replies.h"
@@ -44,8 +45,8 @@ struct script_trigger {
     uint32_t serial; /* Among the run's triggers of this verb, from 1. */
     bool has_ended;  /* The trigger was canceled, or it can match no more. */
     bool has_fired;
-    bool has_fired_late; /* Since the final write began, which in a strict run does not count. */
-    uint64_t earlier_expects;
+    bool has_fired_late; /* Since the final write began, which does not count. */
+    bool may_inject;     /* Otherwise it only watches, and need not fire. */
     uint64_t counts[SIM_MEMBERS_MAX + SIM_APPS_MAX + 1]; /* Matches, by member and then by application. */
 };
 
@@ -56,6 +57,7 @@ struct script_condition {
     int action;
     const struct script_trigger_identity *identity;
     bool has_fired;
+    bool may_inject;
     bool was_true[SIM_MEMBERS_MAX + 1];
     struct sim_member_view seen[SIM_MEMBERS_MAX + 1];
 };
@@ -228,7 +230,7 @@ static void on_point(void *context, const struct sim_point *point)
         uint64_t count = ++trigger->counts[slot];
         bool is_due = trigger->nth > 0 ? count == trigger->nth : count % trigger->every == 0;
         if (is_due) {
-            bool is_late = sim_final_write_has_begun(run->world) && !sim_intent_is_inferred(run->world);
+            bool is_late = sim_final_write_has_begun(run->world);
             trigger->has_fired |= !is_late;
             trigger->has_fired_late |= is_late;
             if (point->hold_ns && trigger->hold_ns > *point->hold_ns && admits_hold(run, trigger, point)) {
@@ -357,7 +359,6 @@ int script_call_at(lua_State *lua)
                                        .every = options.every,
                                        .hold_ns = options.hold_ns};
     (void)snprintf(trigger->text, sizeof trigger->text, "%s", point);
-    trigger->earlier_expects = run->expects;
     trigger->place = run->start;
     (void)script_where(lua, &trigger->place, NULL);
     if (lua_istable(lua, 2)) {
@@ -369,6 +370,7 @@ int script_call_at(lua_State *lua)
         }
     }
     trigger->identity = identify(lua, trigger);
+    trigger->may_inject = options.hold_ns > 0 || script_function_may_inject(lua, 3);
     script_callback_note(lua, 3, &trigger->has_fired);
     struct script_trigger **end = &run->triggers[match.verb];
     for (trigger->serial = 1; *end; trigger->serial++) {
@@ -386,21 +388,6 @@ int script_call_at(lua_State *lua)
     return 1;
 }
 
-/* A scenario may watch for an event in order to assert or measure that it never happens, also in the callback. */
-static bool is_optional(const struct script_run *run, const struct script_trigger *trigger)
-{
-    if (run->scenario->claims[0]) {
-        return true; /* Claims run on any server, and have a fallback for one that never reaches the point. */
-    }
-    if (trigger->nth > 0 || trigger->hold_ns > 0) {
-        return false; /* These serve only to inject. */
-    }
-    bool is_protocol_event =
-        trigger->match.verb >= SIM_VERB_SEND && trigger->match.verb <= SIM_VERB_BOOTSTRAP;
-    return is_protocol_event || run->expects > trigger->earlier_expects || run->metric_count > 0 ||
-           run->sometimes_count > 0;
-}
-
 void script_points_count(const struct script_run *run)
 {
     if (script_is_fuzzer(run)) {
@@ -409,15 +396,14 @@ void script_points_count(const struct script_run *run)
     script_message_faults_count(run);
     for (size_t verb = 0; verb < SIM_VERB_COUNT; verb++) {
         for (const struct script_trigger *trigger = run->triggers[verb]; trigger; trigger = trigger->next) {
-            script_trigger_count(run, trigger->identity, trigger->has_fired, is_optional(run, trigger));
-            if (trigger->has_fired_late && !trigger->has_fired) {
+            script_trigger_count(run, trigger->identity, trigger->has_fired, !trigger->may_inject);
+            if (trigger->may_inject && trigger->has_fired_late && !trigger->has_fired) {
                 check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_POINT, trigger->text, "");
             }
         }
     }
-    /* A condition may describe a state that must never occur, so the report only lists one that stayed false. */
     for (const struct script_condition *condition = run->conditions; condition; condition = condition->next) {
-        script_trigger_count(run, condition->identity, condition->has_fired, true);
+        script_trigger_count(run, condition->identity, condition->has_fired, !condition->may_inject);
     }
 }
 
@@ -434,6 +420,7 @@ int script_call_when(lua_State *lua)
         .variant_kind = CHECK_EVIDENCE_USED_POINT_VARIANT, .drawn_kind = CHECK_EVIDENCE_USED_DRAWN_POINT, .subject = "when"};
     script_trigger_key_add_function(&key, lua, 1);
     condition->identity = script_trigger_identify(lua, &key);
+    condition->may_inject = script_function_may_inject(lua, 2);
     script_callback_note(lua, 2, &condition->has_fired);
     struct script_condition **end = &run->conditions;
     while (*end) {

@@ -206,7 +206,7 @@ end
 -- Ask for changes, a letter of `kinds` for each of `members`: a(dd), l(earner), r(emove),
 -- p(romote), d(emote). Joint: all in one change. What may have been made is asked for
 -- longer: who was let in holds a seat in the quorum, and is to be started.
-local function change(c, call, kinds, members, joint, within, joining)
+local function change(c, call, kinds, members, joint, within)
   local began, open = now(), false
   local deadline = within and began + within
   while true do
@@ -215,7 +215,6 @@ local function change(c, call, kinds, members, joint, within, joining)
     if done then return true end
     -- What became of a call without an answer, the list of members tells.
     open = open or err.unknown
-    if joining then joining.was_unanswered = open end
     if open and until_deadline(deadline, native.listed, c, call, kinds, members) then return true end
     local is_late = now() - began >= (within and within - 0.5 or open and 120 or 10)
     local is_early = was_starting and err.code == "not enough started members"
@@ -258,7 +257,6 @@ end
 ---@field start boolean
 ---@field within number
 ---@field deadline? number
----@field was_unanswered? boolean
 
 local JOIN_RETRY_DELAY = 1
 
@@ -286,24 +284,17 @@ local function supervise_join(c, members, joining)
 end
 
 ---Waits for members that were added. They stay members even if they are late.
----Released scenarios rely on `within` starting again if the cluster failed while it had the request.
 ---@type fun(c: faultline.cluster, members: faultline.member[], joining: faultline.joining, result: any): any, table?
 local function await_joined(c, members, joining, result)
   local deadline, is_done = joining.deadline, true
-  if deadline and joining.was_unanswered and not native.is_strict() then deadline = now() + joining.within end
   local has_started = joining.start and #members > 0
-  if has_started and native.is_strict() and not deadline then
+  if has_started and not deadline then
     local err = supervise_join(c, members, joining)
     if err then return false, err end
   elseif has_started then
     is_done = native.arrived(c, joining.call, members, time_left(deadline, joining.within))
   end
-  if not deadline or (is_done and not is_past(deadline)) then
-    if is_past(joining.deadline) then
-      native.warn(joining.call .. " exceeded within, counted from the call; in a strict run that is a timeout")
-    end
-    return result
-  end
+  if not deadline or (is_done and not is_past(deadline)) then return result end
 
   local err = native.failure("timeout")
   err.unknown, err.member = true, members[1]
@@ -388,7 +379,7 @@ function cluster.add_member(c, options)
   local joining = { call = call, start = start, within = within, deadline = deadline_of(options) }
   local m = machine(c, call, on)
   if native.hooks(c) and not learner then return add_by_hook(c, m, joining) end
-  local done, err = change(c, call, learner and "l" or "a", { m }, false, nil, joining)
+  local done, err = change(c, call, learner and "l" or "a", { m }, false)
   if not done then
     if on == nil and not err.unknown then idle[#idle + 1] = m end
     return false, err

@@ -115,12 +115,12 @@ void script_spawn_scenario(lua_State *lua, struct script_run *run)
     const struct sim_cluster_options *cluster = &sim_world_options(run->world)->cluster;
     if (cluster->start_none || cluster->learners == 0 ||
         !sim_member_must_join(run->world, cluster->members + 1)) {
-        script_run_spawn(lua, run, 2)->known_losses = UINT64_MAX;
+        (void)script_run_spawn(lua, run, 2);
         return;
     }
     script_server_boot_push(lua, "run_with_learners");
     lua_insert(lua, -4);
-    script_run_spawn(lua, run, 3)->known_losses = UINT64_MAX;
+    (void)script_run_spawn(lua, run, 3);
     for (uint32_t i = 1; i <= cluster->learners; i++) {
         script_join_learner(lua, run, cluster->members + i);
     }

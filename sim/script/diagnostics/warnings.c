@@ -2,15 +2,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/diagnostics/warnings.h"
 
+#include "sim/base/memory.h"
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/file.h"
 #include "sim/script/strict/calls.h"
 #include "sim/script/strict/lint.h"
-#include "sim/script/strict/mistakes.h"
 #include "sim/world/target/target.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 enum { UNDEFINED_MAX = 20 };
 
@@ -111,44 +112,108 @@ static void doubt_names(const struct script_file *file, struct script_lint *lint
     script_state_free(state);
 }
 
-static void doubt_source(const struct script_file *file, struct script_lint *lint)
+static void doubt_source(struct script_lint *lint)
 {
     const struct script_node *root = lint->source->tree ? lint->source->tree->root : NULL;
-    bool do_deadlines_bind = file->count > 0 && script_deadlines_bind(&file->scenarios[0]);
     for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
         script_lint_units(lint, node);
         script_lint_vacuous(lint, node);
-        if (do_deadlines_bind) {
-            script_lint_discarded(lint, node);
-        }
+        script_lint_discarded(lint, node);
     }
+}
+
+static int compare_names(const void *one, const void *other)
+{
+    const struct script_scenario *left = *(const struct script_scenario *const *)one;
+    const struct script_scenario *right = *(const struct script_scenario *const *)other;
+    int order = strcmp(left->name, right->name);
+    if (order != 0) {
+        return order;
+    }
+    return (left > right) - (left < right);
 }
 
 static void doubt_scenarios(const struct script_file *file, struct script_lint *lint)
 {
+    const struct script_scenario **sorted = sim_allocate((file->count + 1) * sizeof(struct script_scenario *));
+    for (uint32_t i = 0; i < file->count; i++) {
+        sorted[i] = &file->scenarios[i];
+    }
+    qsort((void *)sorted, file->count, sizeof(struct script_scenario *), compare_names);
+
     for (uint32_t i = 1; i < file->count; i++) {
-        for (uint32_t before = 0; before < i; before++) {
-            if (strcmp(file->scenarios[i].name, file->scenarios[before].name) == 0) {
-                script_lint_report(lint, file->scenarios[i].file, file->scenarios[i].line,
-                                   "duplicate scenario name \"%s\" (also on line %" PRIu32
-                                   "): --scenario cannot distinguish them",
-                                   file->scenarios[i].name, file->scenarios[before].line);
-                break;
-            }
+        if (strcmp(sorted[i]->name, sorted[i - 1]->name) == 0) {
+            script_lint_report(lint, sorted[i]->file, sorted[i]->line,
+                               "duplicate scenario name \"%s\" (also on line %" PRIu32
+                               "): --scenario cannot distinguish them",
+                               sorted[i]->name, sorted[i - 1]->line);
         }
     }
+    free((void *)sorted);
+}
+
+/* The prompt has accepted each statement of a saved file, and could not know what later ones would use. */
+static bool is_checked(const struct script_file *file, const struct script_scenario *scenario)
+{
+    return scenario->first_seed == 0 && (scenario->is_strict || script_file_target(file)->choices.is_strict);
+}
+
+/* Marks the lines of the statement that declares the scenario. */
+static void mark_lines(const struct script_tree *tree, const struct script_scenario *scenario, bool *lines,
+                       bool value)
+{
+    uint32_t last_line = scenario->line;
+    for (const struct script_node *node = tree->root; node;
+         node = script_node_after_on_line(node, tree->root, scenario->line)) {
+        if (script_node_is_call(node) && node->line == scenario->line && node->last_line > last_line) {
+            last_line = node->last_line;
+        }
+    }
+    for (uint32_t line = scenario->line; line <= last_line && line <= tree->root->last_line; line++) {
+        lines[line] = value;
+    }
+}
+
+/* Returns NULL if all scenarios are checked. One statement may declare both kinds, and is then checked. */
+static bool *unchecked_lines_new(const struct script_file *file)
+{
+    const struct script_tree *tree = file->sources->items[0].tree;
+    bool *lines = NULL;
+    for (uint32_t i = 0; tree && i < file->count; i++) {
+        if (!is_checked(file, &file->scenarios[i])) {
+            lines = lines ? lines : sim_allocate((size_t)tree->root->last_line + 1);
+            mark_lines(tree, &file->scenarios[i], lines, true);
+        }
+    }
+    for (uint32_t i = 0; lines && i < file->count; i++) {
+        if (is_checked(file, &file->scenarios[i])) {
+            mark_lines(tree, &file->scenarios[i], lines, false);
+        }
+    }
+    return lines;
 }
 
 static void doubt_all(const struct script_file *file, struct script_lint *lint)
 {
+    bool has_checked = false;
+    for (uint32_t i = 0; i < file->count; i++) {
+        has_checked |= is_checked(file, &file->scenarios[i]);
+    }
+    if (!has_checked) {
+        return;
+    }
+
     void *before = script_locale_enter();
+    bool *unchecked_lines = unchecked_lines_new(file);
     lint->sources = file->sources;
+    lint->unchecked_lines = unchecked_lines;
     doubt_names(file, lint);
     for (uint32_t i = 0; i < file->sources->count; i++) {
         lint->source = &file->sources->items[i];
-        doubt_source(file, lint);
+        doubt_source(lint);
     }
     doubt_scenarios(file, lint);
+    free(unchecked_lines);
     script_locale_leave(before);
 }
 
@@ -159,17 +224,8 @@ void script_doubt(const struct script_file *file, FILE *out)
 
 bool script_lint_strict(const struct script_file *file, char error[SCRIPT_TEXT_MAX])
 {
-    bool is_strict = false;
-    for (uint32_t i = 0; i < file->count; i++) {
-        /* The prompt has accepted each statement of a saved file, and could not know what later ones would use. */
-        bool is_saved = file->scenarios[i].first_seed != 0;
-        is_strict |= !is_saved && (file->scenarios[i].is_strict || script_file_target(file)->choices.is_strict);
-    }
-
     struct script_lint lint = {.out = NULL};
-    if (is_strict) {
-        doubt_all(file, &lint);
-    }
+    doubt_all(file, &lint);
     memcpy(error, lint.error, sizeof lint.error);
     return lint.error[0] == '\0';
 }

@@ -6,6 +6,7 @@
 #include "sim/script/deployment/compose.h"
 #include "sim/script/faults/messages.h"
 #include "sim/script/object.h"
+#include "sim/script/run/inputs.h"
 #include "sim/script/strict/replies.h"
 #include "sim/world/ending/evidence/intent.h"
 #include "sim/world/faults/counts.h"
@@ -85,12 +86,12 @@ static int is_another_damaged(lua_State *lua)
     return 1;
 }
 
-/* native.count_refusal(kind): a fault that was refused is idle. Only a strict run knows that it was meant to act. */
+/* native.count_refusal(kind): a fault that was refused is idle. A fuzzer only tries its faults. */
 static int count_refusal(lua_State *lua)
 {
     struct sim_world *world = world_of(lua);
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
-        if (!sim_intent_is_inferred(world) && strcmp(sim_fault_kind_name(kind), lua_tostring(lua, 1)) == 0) {
+        if (!script_is_fuzzer(script_state_of(lua)->run) && strcmp(sim_fault_kind_name(kind), lua_tostring(lua, 1)) == 0) {
             sim_count_miss(world, kind);
         }
     }

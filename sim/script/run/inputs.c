@@ -11,6 +11,7 @@
 #include "sim/script/run/run.h"
 #include "sim/script/strict/axes.h"
 #include "sim/script/strict/evaluated.h"
+#include "sim/script/strict/fault_calls.h"
 #include "sim/script/strict/settings.h"
 #include "sim/script/value.h"
 #include "sim/world/ending/evidence/intent.h"
@@ -136,15 +137,12 @@ static void count_own_faults(const struct script_run *run, const struct sim_targ
     }
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);
-        bool is_of_disk = row->method && strcmp(row->method, "disk") == 0;
-        bool is_asserted_harmless = is_of_disk && !sim_has_fault_kind(run->world, kind) &&
-                                    sim_intent_is_inferred(run->world) &&
-                                    sim_served_is_fault_asserted(run->world, kind);
-        if (sim_fault_kind_is_due(run->world, kind) && !is_asserted_harmless) {
+        if (sim_fault_kind_is_due(run->world, kind)) {
             script_input_count(run, CHECK_EVIDENCE_USED_OWN_FAULT, row->name,
                                sim_has_fault_kind(run->world, kind));
         }
     }
+    script_fault_calls_count(run);
 }
 
 int script_call_param_used(lua_State *lua)
@@ -182,9 +180,6 @@ void script_inputs_conclude(const struct script_run *run)
     count_mode(run);
     script_settings_count(run);
     script_evaluated_count(run);
-    if (run->has_read_failed_beside_unknown && !run->has_read_unknown) {
-        check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_UNKNOWN, "", "");
-    }
     script_failed_assertion_count(run);
     script_demands_count(run);
     script_axes_count(run);

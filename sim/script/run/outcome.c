@@ -17,8 +17,8 @@
 #include "sim/script/run/progress.h"
 #include "sim/script/run/tasks.h"
 #include "sim/script/run/waiting.h"
-#include "sim/script/strict/mistakes.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/world/client/load.h"
 #include "sim/world/target/target.h"
 #include "sim/world/activity/activity.h"
 
@@ -54,7 +54,7 @@ static void check_bounds(const struct script_run *run)
 
         double value =
             is_endless ? (double)INFINITY : script_bound_value(row, run->metrics, run->metric_count);
-        if (!script_bound_binds(scenario, row, script_is_strict(run->state)) ||
+        if (!script_bound_binds(scenario, row) ||
             !script_bound_is_broken(row, value) ||
             !script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
             continue;
@@ -167,6 +167,7 @@ void script_outcome_fill(const struct script_run *run, const struct script_stop 
     struct sim_world *world = run->world;
     struct check *check = sim_world_check(world);
     sim_world_conclude(world);
+    sim_loads_report_rest(world);
     script_inputs_conclude(run);
     inventory_conclude(run);
     if (check_first_known(check) && !run->tasks && !run->abandoned) {

@@ -198,8 +198,7 @@ void script_patterns_count(const struct script_run *run)
         return;
     }
 
-    bool must_reach =
-        !sim_intent_is_inferred(run->world) && !sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
+    bool must_reach = !sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
     for (const struct script_pattern *pattern = first_pattern(run->state->lua); pattern;
          pattern = pattern->next) {
         /* A match shows that the handler ran, whatever it does. */

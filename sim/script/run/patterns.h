@@ -2,7 +2,7 @@
  *
  *     the handler            if its pattern matches in no run
  *     always fails           nothing: it forbids a line
- *     has an assertion       it is an unused input, in a strict scenario without idle_trigger
+ *     has an assertion       it is an unused input, without idle_trigger
  *     any other              reports name the pattern, with a few lines that the program did print
  *
  * The second kind is named like the third too. */

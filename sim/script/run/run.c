@@ -160,10 +160,7 @@ static int set_up(lua_State *lua)
     run->boots = base_arena_alloc(run->arena, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
     memset(run->boots, 0, (SIM_MEMBERS_MAX + 1) * sizeof *run->boots);
     run->state->run = run;
-    /* A fuzzer cannot know what its random choices will do, nor a claim what an unknown system will. */
-    bool is_generic = script_is_fuzzer(run) || scenario->claims[0];
-    bool must_declare = scenario->is_strict || (script_is_strict(run->state) && !is_generic);
-    sim_intent_declare(run->world, reading->intents, must_declare);
+    sim_intent_declare(run->world, reading->intents, script_is_fuzzer(run));
     if (setup->options->tape) {
         setup->options->tape->members = sim_member_count(run->world);
     }
@@ -181,7 +178,7 @@ static int set_up(lua_State *lua)
     script_branch_point_open(lua, run);
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, reading->run_reference);
     script_session_begin(lua, run);
-    if (must_declare && !run->is_trial && !sim_intends(run->world, SIM_INTENT_SKIPPED_ASSERTION)) {
+    if (!script_is_fuzzer(run) && !run->is_trial) {
         script_evaluated_begin(lua);
     }
     script_data_begin(lua, run);

@@ -53,8 +53,7 @@ struct script_task {
     bool is_abandoned;     /* It is never resumed: see trial_run.h. */
     bool is_supervisor;    /* It keeps services running, and is never abandoned. */
     bool has_only_output;  /* A callback for a line of output, which has not waited for anything else yet. */
-    uint64_t known_losses; /* See assertions.c. */
-    uint32_t known_workloads; /* Likewise. */
+    uint32_t awaited_kinds; /* Of its latest request; see sim_used_kinds_of. */
     uint32_t function_line;   /* On which its function begins; 0 for a C function. */
     bool has_asserted;
     bool is_in_scenario;      /* Its function is the scenario's, and not Faultline's own. */
@@ -121,17 +120,18 @@ struct script_run {
     uint64_t refusals_before_fault; /* In a trial. */
     uint64_t joining; /* Bits: initial learners of a real server that are waiting to be added. */
     struct script_claim_block *claim_blocks;     /* The newest first. */
-    uint64_t faults_before_task;                 /* Their total when the current task was resumed. */
+    uint32_t tested_kinds;                       /* Of the failed requests whose results go to assertions. */
     struct script_reliance *reliance;            /* NULL without --known. */
     uint64_t resumed_ns;                         /* When a task last ran. */
-    struct script_evaluated *evaluated;          /* NULL unless its assertions are inputs. */
+    struct script_evaluated *evaluated;          /* NULL in a fuzzer or a trial. */
     uint32_t step;                               /* The last number given to begin_step(). */
     struct script_message_fault *message_faults; /* The newest first. */
     struct script_line_log *lines;               /* NULL unless the run has a sink. */
     struct script_prompt_session *session;       /* NULL without a prompt. */
     uint32_t demanded_states;                    /* By c:demand: a bit for each enum script_reached. */
+    bool is_load_tested;                         /* A count of a load without successes goes to an assertion. */
     bool has_read_unknown;                       /* The script has read a load's `unknown`. */
-    bool has_read_failed_beside_unknown;         /* The load had unknown outcomes then. */
+    struct script_place failed_read;             /* It has read `failed` here, while outcomes were unknown. */
     bool has_returned;                           /* The `run` function has returned. */
     struct script_task *cancelled;
     struct script_false_result *false_results; /* See handle.c. */

@@ -69,6 +69,8 @@ uint64_t script_setbacks_attempt(lua_State *lua)
 
 void script_setbacks_add(lua_State *lua, uint64_t attempt)
 {
+    script_failure_returned(lua);
+
     struct script_run *run = counting_run(lua);
     if (!run || !script_is_called_by_scenario(lua)) {
         return;

@@ -463,7 +463,7 @@ static const char *ignored_failure(struct script_run *run, const struct script_t
     bool is_false = lua_isboolean(task->thread, 1) && !lua_toboolean(task->thread, 1);
     if (task->number != 1) {
         bool is_condition = is_false && lua_gettop(task->thread) == 1;
-        if (!is_condition || !task->is_in_scenario || !script_deadlines_bind(run->scenario)) {
+        if (!is_condition || !task->is_in_scenario) {
             return NULL;
         }
         if (task->handle == 0) {
@@ -487,11 +487,7 @@ static const char *ignored_failure(struct script_run *run, const struct script_t
 static bool accept_result(struct script_run *run, const struct script_task *task, struct script_stop *stop)
 {
     const char *text = ignored_failure(run, task);
-    if (!text) {
-        return true;
-    }
-    if (!script_is_strict(run->state)) {
-        script_warn(task->thread, text);
+    if (!text || !script_is_strict(run->state)) {
         return true;
     }
     stop->cause = SCRIPT_WRONG;
@@ -504,16 +500,17 @@ bool script_tasks_accept_unread(const struct script_run *run, struct script_stop
 {
     const char *text = unread_false;
     const struct script_place *place = script_handle_unread_false(run);
-    if (!place && run->unfinished_poll.source && script_deadlines_bind(run->scenario)) {
+    if (!place && run->unfinished_poll.source) {
         place = &run->unfinished_poll;
         text =
             "eventually: run returned before the condition of this background task was true; await the task";
     }
-    if (!place) {
-        return true;
+    if (!place && run->failed_read.source && !run->has_read_unknown) {
+        place = &run->failed_read;
+        text = "load.failed leaves out requests that timed out, and this load has some; write load.failed + "
+               "load.unknown";
     }
-    if (!script_is_strict(run->state)) {
-        script_warn_at(place, text);
+    if (!place || !script_is_strict(run->state)) {
         return true;
     }
 
@@ -528,13 +525,9 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
 {
     run->current = task;
     run->resumed_ns = sim_world_now(run->world);
-    run->faults_before_task = sim_fault_total(run->world);
     uint64_t assertion_count = run->expects;
     int status = script_state_resume(run->state, task->thread, task->arguments);
     task->has_asserted |= run->expects > assertion_count;
-    if (sim_fault_total(run->world) != run->faults_before_task) {
-        task->known_losses = UINT64_MAX;
-    }
     task->arguments = 0;
     script_exits_seen(run, false);
     /* A call that was answered at once has made the task ready again, and its answer is still unread. */

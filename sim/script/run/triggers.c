@@ -154,8 +154,7 @@ void script_trigger_count(const struct script_run *run, const struct script_trig
 {
     assert(identity);
     const struct script_trigger_key *key = &identity->key;
-    may_be_idle = (may_be_idle && sim_intent_is_inferred(run->world)) ||
-                  sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
+    may_be_idle |= sim_intends(run->world, SIM_INTENT_IDLE_TRIGGER);
     if (!has_fired && identity->is_of_check) { /* The program may print nothing. */
         return;
     }

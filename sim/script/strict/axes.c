@@ -164,8 +164,7 @@ void script_axes_count(const struct script_run *run)
     uint32_t read_axes = find_read_axes(run);
     for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
         enum check_evidence_kind kind = CHECK_EVIDENCE_USED_AXIS;
-        bool compares_nothing = scenario->axes[axis].value_count == 1;
-        if (sim_intent_is_inferred(run->world) || compares_nothing) {
+        if (scenario->axes[axis].value_count == 1) { /* It compares nothing. */
             kind = CHECK_EVIDENCE_IDLE_AXIS;
         }
 

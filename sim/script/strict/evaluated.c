@@ -7,9 +7,11 @@
 #include "sim/script/strict/calls.h"
 #include "sim/script/strict/idle_callbacks.h"
 #include "sim/script/strict/named_functions.h"
+#include "sim/world/ending/evidence/intent.h"
 
 #include <assert.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { FUNCTIONS_MAX = 64, LINES_NAMED_MAX = 8, LINES_TEXT_MAX = 90 };
@@ -151,19 +153,66 @@ static bool may_jump_over(const struct script_node *assertion, const struct scri
     return false;
 }
 
-/* The outermost of the scenario's functions around the node, or NULL. */
-static const struct script_node *function_around(const struct script_evaluated *evaluated,
-                                                 const struct script_node *node)
+/* The list over which a `for` runs, as in `ipairs(list)` and `1, #list`; NULL if the text shows none. */
+static const struct script_node *list_of(const struct script_node *loop)
 {
-    const struct script_node *function = NULL;
-    for (; node; node = node->parent) {
-        for (uint32_t slot = 0; slot < evaluated->function_count; slot++) {
-            if (script_is_function_at(node, evaluated->functions[slot])) {
-                function = node;
+    const struct script_node *values = loop->first->next;
+    for (const struct script_node *node = values; node; node = script_node_after(node, values)) {
+        if (script_calls_global(node, "ipairs") || script_calls_global(node, "pairs")) {
+            return script_node_arguments(node)->first;
+        }
+        if (script_node_is(node, SCRIPT_NODE_UNARY, "#")) {
+            return node->first;
+        }
+    }
+    return NULL;
+}
+
+/* For `#list`, `next(list)` and `list.count`, also by way of a variable. */
+static bool is_length_of(const struct script_tree *tree, const struct script_node *node,
+                         const struct script_node *list)
+{
+    node = script_node_origin(node);
+    const struct script_node *operand = NULL;
+    if (script_node_is(node, SCRIPT_NODE_UNARY, "#") ||
+        script_node_is(script_node_key(node, SCRIPT_NODE_INDEX), SCRIPT_NODE_KEY, "count")) {
+        operand = node->first;
+    } else if (script_calls_global(node, "next")) {
+        operand = script_node_arguments(node)->first;
+    }
+    return operand && base_bytes_equal(script_node_text(tree, operand), script_node_text(tree, list));
+}
+
+static bool has_asserted_length(const struct script_evaluated *evaluated, const struct script_node *list,
+                                const struct script_node *function)
+{
+    for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
+        struct script_assertion_call call;
+        if (!script_assertion_call_read(node, &call) || !evaluated->lines[node->line]) {
+            continue;
+        }
+
+        const struct script_node *condition = call.first_argument;
+        for (const struct script_node *part = condition; part; part = script_node_after(part, condition)) {
+            if (is_length_of(evaluated->source->tree, part, list)) {
+                return true;
             }
         }
     }
-    return function;
+    return false;
+}
+
+/* A script that asserts the length of a list has allowed for an empty one. */
+static bool may_be_empty(const struct script_evaluated *evaluated, const struct script_node *assertion,
+                         const struct script_node *function)
+{
+    for (const struct script_node *node = assertion; node != function; node = node->parent) {
+        const struct script_node *list = is_for(node) ? list_of(node) : NULL;
+        if (list && has_asserted_length(evaluated, list, function)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* `expect(false)` marks a branch that no good run takes. */
@@ -191,6 +240,9 @@ static void count_assertion(const struct script_run *run, const struct script_no
 
     if (script_is_function_at(function, evaluated->functions[0]) && loop &&
         !may_jump_over(node, loop, function)) {
+        if (!has_run && may_be_empty(evaluated, node, function)) {
+            return;
+        }
         char line[16];
         (void)snprintf(line, sizeof line, "%u", (unsigned)node->line);
         script_input_count(run, CHECK_EVIDENCE_USED_ASSERTION, line, has_run);
@@ -260,41 +312,87 @@ static void count_named_assertions(const struct script_run *run)
                        run->evaluated->has_any || are_assertions_idle(run));
 }
 
-void script_evaluated_count(const struct script_run *run)
+/* The outermost FUNCTION with these lines, or NULL. */
+static const struct script_node *function_at(const struct script_tree *tree, struct script_line_span span)
 {
-    const struct script_evaluated *evaluated = run->evaluated;
-    if (!evaluated || !evaluated->source->tree) {
-        return;
+    const struct script_node *node = tree->root;
+    while (node && !script_is_function_at(node, span)) {
+        node = script_node_after_on_line(node, tree->root, span.first_line);
     }
+    return node;
+}
 
-    char lines[LINES_TEXT_MAX] = "";
-    uint32_t line_count = 0;
-    uint32_t last_line = 0;
-    bool has_any = evaluated->has_any;
-    const struct script_node *root = evaluated->source->tree->root;
-    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
-        const struct script_node *function = NULL;
-        if (is_meant_to_run(node)) {
-            function = function_around(evaluated, node);
-        }
-        if (!function) {
+const struct script_node *script_evaluated_function(const struct script_run *run)
+{
+    if (!run->evaluated || !run->evaluated->source->tree) {
+        return NULL;
+    }
+    return function_at(run->evaluated->source->tree, run->evaluated->functions[0]);
+}
+
+static int compare_spans(const void *one, const void *other)
+{
+    const struct script_line_span *left = one;
+    const struct script_line_span *right = other;
+    if (left->first_line != right->first_line) {
+        return left->first_line < right->first_line ? -1 : 1;
+    }
+    return (left->last_line < right->last_line) - (left->last_line > right->last_line);
+}
+
+/* The scenario's own assertions, in the order of the text. */
+struct summary {
+    char lines[LINES_TEXT_MAX];
+    uint32_t line_count;
+    uint32_t last_line;
+    bool has_any_run;
+};
+
+static void count_function(const struct script_run *run, const struct script_node *function,
+                           struct summary *summary)
+{
+    for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
+        if (!is_meant_to_run(node)) {
             continue;
         }
 
         count_assertion(run, node, function);
-        has_any |= evaluated->lines[node->line];
-        if (node->line != last_line && ++line_count <= LINES_NAMED_MAX) {
-            sim_text_append(lines, sizeof lines, ", %u", (unsigned)node->line);
+        summary->has_any_run |= run->evaluated->lines[node->line];
+        if (node->line != summary->last_line && ++summary->line_count <= LINES_NAMED_MAX) {
+            sim_text_append(summary->lines, sizeof summary->lines, ", %u", (unsigned)node->line);
         }
-        last_line = node->line;
+        summary->last_line = node->line;
+    }
+}
+
+void script_evaluated_count(const struct script_run *run)
+{
+    const struct script_evaluated *evaluated = run->evaluated;
+    if (!evaluated || !evaluated->source->tree || sim_intends(run->world, SIM_INTENT_SKIPPED_ASSERTION)) {
+        return;
     }
 
-    if (line_count > 0) {
-        char subject[2 * LINES_TEXT_MAX];
-        (void)snprintf(subject, sizeof subject, "line%s%s%s", line_count > 1 ? "s" : "", lines + 1,
-                       line_count > LINES_NAMED_MAX ? ", …" : "");
-        script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject, has_any || are_assertions_idle(run));
-    } else {
-        count_named_assertions(run);
+    struct script_line_span spans[FUNCTIONS_MAX];
+    memcpy(spans, evaluated->functions, sizeof spans);
+    qsort(spans, evaluated->function_count, sizeof spans[0], compare_spans);
+
+    struct summary summary = {.has_any_run = evaluated->has_any};
+    const struct script_node *outer = NULL;
+    for (uint32_t slot = 0; slot < evaluated->function_count; slot++) {
+        const struct script_node *function = function_at(evaluated->source->tree, spans[slot]);
+        if (function && !(outer && script_node_contains(outer, function))) {
+            outer = function;
+            count_function(run, function, &summary);
+        }
     }
+
+    if (summary.line_count == 0) {
+        count_named_assertions(run);
+        return;
+    }
+    char subject[2 * LINES_TEXT_MAX];
+    (void)snprintf(subject, sizeof subject, "line%s%s%s", summary.line_count > 1 ? "s" : "", summary.lines + 1,
+                   summary.line_count > LINES_NAMED_MAX ? ", …" : "");
+    script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject,
+                       summary.has_any_run || are_assertions_idle(run));
 }

@@ -107,10 +107,7 @@ static enum sim_support support_in(const struct script_run *run, const struct si
 
 static void count_ignored(const struct script_run *run, const char *name, bool is_decisive)
 {
-    /* Claims are written for all targets. */
-    bool is_shared = run->scenario->claims[0] != NULL;
-    if (sim_intends(run->world, SIM_INTENT_IGNORED_OPTION) ||
-        (is_shared && sim_intent_is_inferred(run->world))) {
+    if (sim_intends(run->world, SIM_INTENT_IGNORED_OPTION)) {
         check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_OPTION, name, "");
     } else if (is_decisive) {
         script_input_count(run, CHECK_EVIDENCE_USED_OPTION, name, false);
@@ -119,7 +116,7 @@ static void count_ignored(const struct script_run *run, const char *name, bool i
     }
 }
 
-static void count_passed(const struct script_run *run, const char *name, uint64_t setting, bool is_decisive)
+static void count_passed(const struct script_run *run, const char *name, uint64_t setting)
 {
     if (!run->scenario->is_experiment || sim_intends(run->world, SIM_INTENT_IGNORED_OPTION)) {
         return;
@@ -127,15 +124,12 @@ static void count_passed(const struct script_run *run, const char *name, uint64_
 
     char value[17];
     (void)snprintf(value, sizeof value, "%016" PRIx64, setting);
-    enum check_evidence_kind kind =
-        is_decisive ? CHECK_EVIDENCE_USED_PASSED_OPTION : CHECK_EVIDENCE_IDLE_PASSED_OPTION;
-    script_evidence_add(run, (struct check_evidence){.kind = kind, .subject = name, .detail = value});
+    script_evidence_add(run, (struct check_evidence){.kind = CHECK_EVIDENCE_USED_PASSED_OPTION, .subject = name, .detail = value});
 }
 
 void script_ignored_options_count(const struct script_run *run)
 {
     const struct settings *settings = settings_of(run->state->lua);
-    bool is_strict_experiment = run->scenario->is_experiment && !sim_intent_is_inferred(run->world);
     for (size_t slot = 0; sim_option_table[slot].name; slot++) {
         uint64_t at_start = settings->at_start[slot];
         uint64_t at_restarts = settings->at_restarts[slot];
@@ -147,11 +141,11 @@ void script_ignored_options_count(const struct script_run *run)
         enum sim_support support = support_in(run, &sim_option_table[slot]);
         assert(support != SIM_OPTION_IF_READ);
         if (support == SIM_OPTION_PASSES || support == SIM_OPTION_ALWAYS) {
-            count_passed(run, name, base_hash_u64(at_start, at_restarts), is_strict_experiment);
+            count_passed(run, name, base_hash_u64(at_start, at_restarts));
         } else if (support == SIM_OPTION_IGNORES) {
-            count_ignored(run, name, is_strict_experiment);
+            count_ignored(run, name, run->scenario->is_experiment);
         } else if (support == SIM_OPTION_UNJUDGED) {
-            count_ignored(run, name, is_strict_experiment || at_start != 0);
+            count_ignored(run, name, run->scenario->is_experiment || at_start != 0);
         }
     }
 }

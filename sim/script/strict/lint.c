@@ -7,6 +7,15 @@
 #include <ctype.h>
 #include <stdarg.h>
 
+static bool is_checked(const struct script_lint *lint, const char *path, uint32_t line)
+{
+    const struct script_source *main_source = &lint->sources->items[0];
+    if (!lint->unchecked_lines || strcmp(path, main_source->path) != 0) {
+        return true;
+    }
+    return line > main_source->tree->root->last_line || !lint->unchecked_lines[line];
+}
+
 void script_lint_report(struct script_lint *lint, const char *path, uint32_t line, const char *format, ...)
 {
     char text[400];
@@ -15,17 +24,15 @@ void script_lint_report(struct script_lint *lint, const char *path, uint32_t lin
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
 
-    if (lint->out) {
-        fprintf(lint->out, "%s:%u: warning: %s\n", path, (unsigned)line, text);
-    } else if (lint->error[0] == '\0') {
+    if (lint->error[0] == '\0' && is_checked(lint, path, line)) {
         (void)snprintf(lint->error, sizeof lint->error, "%.600s:%u: %s", path, (unsigned)line, text);
     }
 }
 
 void script_lint_guess(struct script_lint *lint, uint32_t line, const char *text)
 {
-    if (lint->out) {
-        script_lint_report(lint, lint->source->path, line, "%s", text);
+    if (lint->out && is_checked(lint, lint->source->path, line)) {
+        fprintf(lint->out, "%s:%u: warning: %s\n", lint->source->path, (unsigned)line, text);
     }
 }
 

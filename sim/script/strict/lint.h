@@ -8,11 +8,12 @@
 
 #include <stdio.h>
 
-/* With `out`, each is printed as a warning. Otherwise the first becomes `error`. */
+/* The first mistake becomes `error`. With `out`, guesses are printed as warnings. */
 struct script_lint {
     FILE *out;
     const struct script_sources *sources;
     const struct script_source *source; /* That is being read. */
+    const bool *unchecked_lines;        /* Of the main file, for `strict = false`. May be NULL. */
     char error[SCRIPT_TEXT_MAX];
 };
 
@@ -28,7 +29,7 @@ void script_lint_guess(struct script_lint *lint, uint32_t line, const char *text
 void script_lint_vacuous(struct script_lint *lint, const struct script_node *node);
 /* units.c: finds durations that lack their unit. */
 void script_lint_units(struct script_lint *lint, const struct script_node *node);
-/* discarded.c: finds deadlines and comparisons whose result is discarded. */
+/* discarded.c: finds deadlines and comparisons whose result is discarded, and assertions that nothing can reach. */
 void script_lint_discarded(struct script_lint *lint, const struct script_node *node);
 
 /* The value that a TABLE gives to `key =`; NULL if there is none, or the node is no table. */
@@ -39,7 +40,7 @@ const struct script_node *script_lint_find(const struct script_lint *lint,
                                                            struct base_bytes name),
                                            struct base_bytes name);
 
-/* diagnostics/warnings.c: returns false if the file is strict, and has any such mistake. */
+/* diagnostics/warnings.c: returns false if the file has any such mistake. */
 bool script_lint_strict(const struct script_file *file, char error[SCRIPT_TEXT_MAX]);
 
 #endif

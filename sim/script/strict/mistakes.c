@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/strict/mistakes.h"
 
-#include "sim/script/diagnostics/run_warnings.h"
 #include "sim/script/file.h"
-#include "sim/script/run/inputs.h"
 #include "sim/script/run/run.h"
 #include "sim/world/target/target.h"
 
@@ -25,7 +23,7 @@ bool script_is_strict(const struct script_state *state)
 void script_mistake(lua_State *lua, const char *format, ...)
 {
     const struct script_state *state = script_state_of(lua);
-    if (!state->run && !state->reading) {
+    if ((!state->run && !state->reading) || !script_is_strict(state)) {
         return;
     }
 
@@ -35,15 +33,10 @@ void script_mistake(lua_State *lua, const char *format, ...)
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
 
-    if (script_is_strict(state)) {
-        script_doom(lua, SCRIPT_WRONG, "%s", text);
+    if (state->run && state->run->session) { /* A prompt catches the error, and lets its user try again. */
+        script_error(lua, "%s", text);
     }
-    script_warn(lua, text);
-}
-
-bool script_deadlines_bind(const struct script_scenario *scenario)
-{
-    return !script_scenario_is_fuzzer(scenario) || scenario->is_strict;
+    script_doom(lua, SCRIPT_WRONG, "%s", text);
 }
 
 bool script_has_deadline(lua_State *lua, int index)
@@ -53,5 +46,5 @@ bool script_has_deadline(lua_State *lua, int index)
     }
     bool is_given = lua_getfield(lua, index, "within") != LUA_TNIL;
     lua_pop(lua, 1);
-    return is_given && script_deadlines_bind(script_state_of(lua)->run->scenario);
+    return is_given;
 }

@@ -39,7 +39,8 @@ void script_named_functions_add_span(struct script_named_functions *functions,
                                      const struct script_source *source, struct script_line_span span)
 {
     const struct script_node *root = source->tree->root;
-    for (const struct script_node *node = root; node; node = script_node_after(node, root)) {
+    for (const struct script_node *node = root; node;
+         node = script_node_after_on_line(node, root, span.first_line)) {
         if (!script_is_function_at(node, span)) {
             continue;
         }
@@ -47,6 +48,20 @@ void script_named_functions_add_span(struct script_named_functions *functions,
         /* A function in one line has the span of its callbacks, so the first item counts in any case. */
         if (functions->count == 0 || !has_named_function(functions->idle, node)) {
             add_named_function(functions, source, node);
+        }
+    }
+}
+
+void script_named_functions_add_innermost(struct script_named_functions *functions,
+                                          const struct script_source *source, struct script_line_span span)
+{
+    struct script_named_functions all = {.sources = functions->sources};
+    script_named_functions_add_span(&all, source, span);
+    for (uint32_t slot = 0; slot < all.count; slot++) {
+        bool is_outer =
+            slot + 1 < all.count && script_node_contains(all.items[slot].node, all.items[slot + 1].node);
+        if (!is_outer) {
+            add_named_function(functions, source, all.items[slot].node);
         }
     }
 }

@@ -104,9 +104,6 @@ static void count_named_checkers(const struct script_run *run)
                                  check_info((enum check_judge)checker)->name, 1);
         }
     }
-    if (named != 0 && !sim_intent_is_inferred(run->world)) {
-        check_evidence_count(check, CHECK_EVIDENCE_STRICT_CHECKERS, "", 1);
-    }
 }
 
 static bool has_record_call(const struct script_run *run, const char *metric)
@@ -139,17 +136,11 @@ static void count_if_unrecorded(const struct script_run *run, const char *metric
 static void count_metrics(const struct script_run *run)
 {
     const struct script_scenario *scenario = run->scenario;
-    bool is_strict = !sim_intent_is_inferred(run->world);
-    if (is_strict && scenario->expect_count > 0) {
-        check_evidence_count(sim_world_check(run->world), CHECK_EVIDENCE_STRICT_BOUNDS, "", 1);
-    }
-
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         const struct script_expect *row = &scenario->expects[i];
         count_if_unrecorded(run, row->of);
-        bool may_be_absent =
-            (strcmp(row->stat, "count") == 0 && !is_strict) || script_may_lack_metric(scenario, row->of);
-        if (!may_be_absent &&
+        bool may_count_none = strcmp(row->stat, "count") == 0 && has_record_call(run, row->of);
+        if (!may_count_none && !script_may_lack_metric(scenario, row->of) &&
             script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
             count_metric(run, row->of);
         }
@@ -187,14 +178,8 @@ void script_settings_count(const struct script_run *run)
     }
     count_named_checkers(run);
     count_metrics(run);
-    if (script_is_fuzzer(run)) {
-        return;
-    }
-
-    script_ignored_options_count(run);
-    for (uint32_t i = 0; !sim_intent_is_inferred(run->world) && i < run->sometimes_count; i++) {
-        script_input_count(run, CHECK_EVIDENCE_USED_SOMETIMES, run->sometimes[i].name,
-                           run->sometimes[i].was_true);
+    if (!script_is_fuzzer(run)) {
+        script_ignored_options_count(run);
     }
 }
 
@@ -230,7 +215,7 @@ static void check_loads(const struct script_run *run)
     if (!has_success) {
         check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_LOAD, "", "");
     }
-    if (!sim_intent_is_inferred(run->world) && !sim_intends(run->world, SIM_INTENT_FAILED_REQUESTS) &&
+    if (!run->is_load_tested && !sim_intends(run->world, SIM_INTENT_FAILED_REQUESTS) &&
         !sim_intends(run->world, SIM_INTENT_NO_QUORUM)) {
         script_input_count(run, CHECK_EVIDENCE_USED_WORKLOAD, "load", has_success);
     }
@@ -258,7 +243,7 @@ static void check_cuts(const struct script_run *run)
     if (has_any && !has_effect) {
         check_skipped(sim_world_check(run->world), CHECK_EVIDENCE_SKIPPED_CUT, "", "");
     }
-    if (has_any && !sim_intent_is_inferred(run->world) && !sim_intends(run->world, SIM_INTENT_IDLE_FAULT)) {
+    if (has_any && !sim_intends(run->world, SIM_INTENT_IDLE_FAULT)) {
         script_input_count(run, CHECK_EVIDENCE_USED_OWN_FAULT, "\"cut or pause\"", has_effect);
     }
 }

@@ -36,7 +36,7 @@ __attribute__((format(printf, 3, 4))) static void report(lua_State *lua, bool is
 
     if (is_certain) {
         script_mistake(lua, "%s", text);
-    } else if (script_state_of(lua)->run) {
+    } else if (script_state_of(lua)->run && script_is_strict(script_state_of(lua))) {
         script_warn(lua, text);
     }
 }

@@ -91,6 +91,20 @@ static void report_option(struct script_lint *lint, uint32_t line, struct base_b
                        (int)key.size, (const char *)key.data, size, text, size, text, size, text);
 }
 
+/* `within = 700` means seconds where the same function also writes `cli:grant(600)`. */
+static bool has_bare_period(const struct script_node *key, double seconds)
+{
+    static const char *const grants[] = {"grant", NULL};
+    const struct script_node *function = script_node_function(key);
+    for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
+        double period = script_calls_method(node, grants) ? bare_seconds(script_node_arguments(node)->first) : 0;
+        if (period <= seconds && seconds <= 2 * period) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void lint_option(struct script_lint *lint, const struct script_node *key)
 {
     const double max = usual_max(key);
@@ -103,6 +117,9 @@ static void lint_option(struct script_lint *lint, const struct script_node *key)
     }
 
     if (bare_seconds(first) >= max) {
+        if (script_node_is(key, SCRIPT_NODE_KEY, "within") && has_bare_period(key, bare_seconds(first))) {
+            return;
+        }
         report_option(lint, key->line, key->token, first);
     } else if (bare_seconds(p99) >= max && bare_seconds(p50) > 0) {
         report_option(lint, p50->line, base_bytes_of("p50"), p50);

@@ -20,6 +20,19 @@ const struct script_node *script_node_after(const struct script_node *node, cons
     return node == root ? NULL : node->next;
 }
 
+const struct script_node *script_node_after_on_line(const struct script_node *node,
+                                                    const struct script_node *root, uint32_t line)
+{
+    node = script_node_after(node, root);
+    while (node && node->last_line < line) {
+        while (node != root && !node->next) {
+            node = node->parent;
+        }
+        node = node == root ? NULL : node->next;
+    }
+    return node && node->line <= line ? node : NULL;
+}
+
 const struct script_node *script_node_child(const struct script_node *node, uint32_t slot)
 {
     const struct script_node *child = node->first;

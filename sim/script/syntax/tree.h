@@ -94,6 +94,9 @@ void script_tree_free(struct script_tree *tree);
 
 /* The next node below `root`, parents first, or NULL. */
 const struct script_node *script_node_after(const struct script_node *node, const struct script_node *root);
+/* The same, but only for the nodes that cover this line. It enters no other, so it is quick in a long file. */
+const struct script_node *script_node_after_on_line(const struct script_node *node,
+                                                    const struct script_node *root, uint32_t line);
 /* Returns NULL if there are too few children. */
 const struct script_node *script_node_child(const struct script_node *node, uint32_t slot);
 /* The innermost FUNCTION around the node, or NULL at the top level. */

@@ -6,6 +6,7 @@
 #include "core/wal/text.h"
 
 #include "sim/base/memory.h"
+#include "sim/world/client/latencies.h"
 #include "sim/world/client/load.h"
 #include "sim/world/client/session.h"
 #include "sim/world/client/values.h"
@@ -19,16 +20,9 @@
 
 __extension__ typedef unsigned __int128 load_wide;
 
-enum { VALUE_BYTES_MAX = 1 << 20, LATENCY_STEPS = 64, LATENCY_PARTS = 16 };
+enum { VALUE_BYTES_MAX = 1 << 20 };
 enum { OVERDUE_NS = 1000000000 };
 enum { ZIPF_RANKS = 65536, ZIPF_ROWS = ZIPF_RANKS + 16, LOCKS_MAX = 4, KEYS_A_LOCK = 25 };
-
-/* Latencies by size: 16 parts of each power of two, so a quantile is right to 6 %. */
-struct load_histogram {
-    uint64_t count;
-    uint64_t shortest_ns, longest_ns;
-    uint32_t buckets[LATENCY_STEPS * LATENCY_PARTS];
-};
 
 /* A request under way. */
 struct load_call {
@@ -46,7 +40,7 @@ struct sim_load {
     struct sim_load_options options;
     struct sim_random random;
     struct sim_load_counts counts;
-    struct load_histogram latency;
+    struct sim_latencies latencies;
     uint32_t *clients;
     struct sim_session **sessions; /* By client; NULL where none was needed. */
     uint64_t *zipf;                /* Sums of weights up to each row; NULL unless asked for. */
@@ -62,25 +56,6 @@ struct sim_load {
     struct load_call *all_calls;
     uint8_t *value;
 };
-
-static uint32_t bucket_of(uint64_t latency_ns)
-{
-    if (latency_ns < LATENCY_PARTS) {
-        return (uint32_t)latency_ns;
-    }
-    uint32_t power = 63 - (uint32_t)__builtin_clzll(latency_ns);
-    uint32_t part = (uint32_t)(latency_ns >> (power - 4)) & (LATENCY_PARTS - 1);
-    return (power - 3) * LATENCY_PARTS + part;
-}
-
-static uint64_t bucket_ns(uint32_t bucket)
-{
-    if (bucket < LATENCY_PARTS) {
-        return bucket;
-    }
-    uint32_t power = bucket / LATENCY_PARTS + 3;
-    return (uint64_t)(LATENCY_PARTS + bucket % LATENCY_PARTS) << (power - 4);
-}
 
 static struct load_call *call_take(struct sim_load *load)
 {
@@ -187,49 +162,28 @@ static struct base_bytes next_value(struct sim_load *load)
 
 static void issue(struct sim_load *load, uint32_t slot);
 
-static void add_latency(struct load_histogram *histogram, uint64_t latency_ns)
-{
-    if (histogram->count == 0 || latency_ns < histogram->shortest_ns) {
-        histogram->shortest_ns = latency_ns;
-    }
-    if (latency_ns > histogram->longest_ns) {
-        histogram->longest_ns = latency_ns;
-    }
-    histogram->count++;
-    histogram->buckets[bucket_of(latency_ns)]++;
-}
-
-static void tell_if_missed(const struct sim_load *load, uint64_t began_ns, enum sim_outcome outcome)
-{
-    const struct sim_world *world = load->world;
-    if (!world->is_healed && outcome != SIM_OUTCOME_OK) {
-        load->options.on_miss(load->options.context, UINT64_MAX);
-    } else if (world->is_healed && began_ns < world->healed_ns) {
-        load->options.on_miss(load->options.context, world->healed_ns - began_ns);
-    }
-}
-
 static void on_step(void *context, enum sim_outcome outcome, bool is_call)
 {
     struct load_call *call = context;
     struct sim_load *load = call->load;
-    uint64_t latency_ns = load->world->now_ns - call->began_ns;
+    uint64_t waited_ns = load->world->now_ns - call->began_ns;
     load->under_way--;
     call->awaits_reply = false;
     call->next = load->free_calls;
     load->free_calls = call;
-    if (load->options.on_miss) {
-        tell_if_missed(load, call->began_ns, outcome);
+    uint64_t timeout_ns = sim_client_timeout(load->world, load->clients[call->slot]);
+    if (outcome != SIM_OUTCOME_OK) {
+        sim_latencies_add_failure(&load->latencies, waited_ns, timeout_ns);
+    } else if (is_call) {
+        sim_latencies_add_success(&load->latencies, waited_ns);
     }
+    if (load->options.on_latency) {
+        load->options.on_latency(load->options.context, outcome == SIM_OUTCOME_OK ? waited_ns : timeout_ns);
+    }
+
     switch (outcome) {
     case SIM_OUTCOME_OK:
         load->counts.ok++;
-        if (is_call) {
-            add_latency(&load->latency, latency_ns);
-        }
-        if (load->options.on_success && !load->world->is_healed) {
-            load->options.on_success(load->options.context, latency_ns);
-        }
         break;
     case SIM_OUTCOME_UNKNOWN:
         load->counts.unknown++;
@@ -248,13 +202,6 @@ static void on_done(void *context, const struct wire_response *response, bool is
     enum sim_outcome outcome = SIM_OUTCOME_OK;
     if (response->status != BASE_OK) {
         outcome = is_unknown ? SIM_OUTCOME_UNKNOWN : SIM_OUTCOME_FAILED;
-    }
-    const struct load_call *call = context;
-    uint64_t waited_ns = call->load->world->now_ns - call->began_ns;
-    uint64_t timeout_ns = sim_client_timeout(call->load->world, call->load->clients[call->slot]);
-    bool has_timed_out = response->status == BASE_TIMEOUT || waited_ns >= timeout_ns;
-    if (outcome != SIM_OUTCOME_OK && (has_timed_out || waited_ns >= OVERDUE_NS)) {
-        add_latency(&call->load->latency, waited_ns);
     }
     on_step(context, outcome, true);
 }
@@ -428,6 +375,7 @@ struct sim_load *sim_load_start(struct sim_world *world, const struct sim_load_o
     struct sim_load *load = sim_allocate(sizeof *load);
     load->world = world;
     load->options = *options;
+    load->latencies.counts_unsent = options->rate_millihertz == 0 && !options->is_raw;
     assert(options->clients > 0 && options->keys > 0 && options->value_bytes <= VALUE_BYTES_MAX);
     for (uint32_t kind = 0; kind < SIM_LOAD_KINDS; kind++) {
         load->weight_sum += options->mix[kind];
@@ -495,35 +443,48 @@ void sim_load_counts(const struct sim_load *load, struct sim_load_counts *out)
     assert(out->pending <= load->under_way);
 }
 
-static uint64_t quantile_ns(const struct load_histogram *histogram, uint32_t quantile_ppm)
-{
-    uint64_t rank = histogram->count * quantile_ppm / 1000000;
-    if (rank == histogram->count) { /* Scenarios bound the maximum, so it must not be rounded down. */
-        return histogram->longest_ns;
-    }
-
-    uint64_t seen = 0;
-    for (uint32_t bucket = 0; bucket < LATENCY_STEPS * LATENCY_PARTS; bucket++) {
-        seen += histogram->buckets[bucket];
-        if (seen > rank) {
-            return bucket == bucket_of(histogram->shortest_ns) ? histogram->shortest_ns : bucket_ns(bucket);
-        }
-    }
-    return 0;
-}
-
 /* The wait of a request in flight is only a lower bound, so it may raise the quantile but not lower it. */
 uint64_t sim_load_latency(struct sim_load *load, uint32_t quantile_ppm)
 {
-    uint64_t completed_ns = quantile_ns(&load->latency, quantile_ppm);
-    struct load_histogram all = load->latency;
+    uint64_t completed_ns = sim_latencies_quantile(&load->latencies, quantile_ppm);
+    struct sim_latencies all = load->latencies;
     for (const struct load_call *call = load->all_calls; call; call = call->all) {
         uint64_t waited_ns = load->world->now_ns - call->began_ns;
         if (call->awaits_reply && waited_ns > completed_ns) {
-            add_latency(&all, waited_ns);
+            sim_latencies_add_success(&all, waited_ns);
         }
     }
-    return quantile_ns(&all, quantile_ppm);
+
+    uint64_t latency_ns = sim_latencies_quantile(&all, quantile_ppm);
+    return latency_ns > completed_ns ? latency_ns : completed_ns;
+}
+
+static void report_unsent(void *context, uint64_t latency_ns, uint64_t count)
+{
+    const struct sim_load *load = context;
+    for (uint64_t i = 0; i < count; i++) {
+        load->options.on_latency(load->options.context, latency_ns);
+    }
+}
+
+void sim_loads_report_rest(struct sim_world *world)
+{
+    for (struct sim_load *load = world->loads; load; load = load->next) {
+        if (!load->options.on_latency) {
+            continue;
+        }
+
+        struct sim_latencies all = load->latencies;
+        for (const struct load_call *call = load->all_calls; call; call = call->all) {
+            uint64_t waited_ns = world->now_ns - call->began_ns;
+            if (call->awaits_reply && waited_ns >= OVERDUE_NS) {
+                sim_latencies_add_success(&all, waited_ns);
+                load->options.on_latency(load->options.context, waited_ns);
+            }
+        }
+        sim_latencies_visit_unsent(&all, report_unsent, load);
+        load->options.on_latency = NULL;
+    }
 }
 
 void sim_loads_stop_all(struct sim_world *world)

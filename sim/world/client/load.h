@@ -58,13 +58,11 @@ struct sim_load_options {
     bool is_serializable;             /* Reads. */
     struct sim_client_options client; /* Endpoints. */
     bool is_pinned;                   /* Client i talks to endpoint i mod n only. */
-    /* Called for each request that succeeds before the final healing; may be NULL. */
-    void (*on_success)(void *context, uint64_t latency_ns);
+    bool is_raw; /* The latencies of a closed loop leave out the requests that it did not send; see latencies.h. */
+    /* Called for each request that ends, with its client's timeout if it has failed. May be NULL. */
+    void (*on_latency)(void *context, uint64_t latency_ns);
     void *context;
     struct sim_load_listener listener;
-    /* Called with `context` for any other request from before the final healing; may be NULL. `age_ns` is UINT64_MAX if the
-     * request has failed, and otherwise how long it had waited when that healing began. */
-    void (*on_miss)(void *context, uint64_t age_ns);
 };
 
 struct sim_load_counts {
@@ -82,8 +80,10 @@ struct sim_load *sim_load_start(struct sim_world *world, const struct sim_load_o
 void sim_load_stop(struct sim_load *load);
 bool sim_load_is_idle(const struct sim_load *load); /* Stopped, and nothing under way. */
 void sim_load_counts(const struct sim_load *load, struct sim_load_counts *out);
-/* The latency at a quantile in millionths, ns; 0 without answers. An unanswered request counts with its wait. */
+/* The latency at a quantile in millionths, ns; 0 without requests. One in flight counts with its wait. */
 uint64_t sim_load_latency(struct sim_load *load, uint32_t quantile_ppm);
+/* At the end of a run, passes to `on_latency` the requests that are overdue, and those that stalls have held back. */
+void sim_loads_report_rest(struct sim_world *world);
 void sim_loads_stop_all(struct sim_world *world);
 bool sim_loads_are_idle(const struct sim_world *world);
 /* For load number `slot`, from the newest; false if there is none. */

@@ -216,8 +216,7 @@ void server_warn_of_refused_programs(const struct server_node *node)
 /* A shell goes on after a command has failed, so a script may pass without having done its work. */
 static void check_script_commands(const struct server_node *node)
 {
-    if (!takes_programs(node->machine) || sim_intent_is_inferred(node->world) ||
-        check_first(node->world->check)) {
+    if (!takes_programs(node->machine) || check_first(node->world->check)) {
         return;
     }
 

@@ -113,15 +113,6 @@ void sim_exits_awaited(struct sim_world *world, uint64_t members, bool is_assert
     }
 }
 
-void served_assert_exits(struct sim_world *world, uint64_t lost)
-{
-    for (uint32_t number = 1; lost != 0 && number <= world->member_count; number++) {
-        struct served_exit *met = &world->served->exits[number];
-        met->facts.start.is_loss_asserted |=
-            (lost & ending_bit(number)) && is_still_down(world->machines[number], met);
-    }
-}
-
 static enum ending_refusal rule_on(const struct sim_world *world, uint32_t number)
 {
     const struct served_exit *met = &world->served->exits[number];
@@ -148,8 +139,7 @@ void sim_exits_meet_wait(struct sim_world *world)
         *met =
             (struct served_exit){.is_met = true,
                                  .life = member->life,
-                                 .facts = {.start = served_observe_start(member),
-                                           .is_awaited = record_of(member)->is_exit_awaited,
+                                 .facts = {.is_awaited = record_of(member)->is_exit_awaited,
                                            .follows_disk_error = follows_disk_error(member),
                                            .follows_damage = sim_disk_damage(member->disk)->has_corruption}};
         (void)snprintf(met->words, sizeof met->words, "%s", member->exit);

@@ -20,11 +20,11 @@ const char *const sim_intent_names[SIM_INTENT_COUNT + 1] = {
     [SIM_INTENT_EXPIRED_WAIT] = "expired_wait",
 };
 
-void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_strict)
+void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_fuzzer)
 {
     assert(intents >> SIM_INTENT_COUNT == 0);
     world->served->intents = intents;
-    world->served->is_strict = is_strict;
+    world->served->is_fuzzer = is_fuzzer;
 }
 
 void sim_intent_widen(struct sim_world *world, uint32_t intents, bool exceeds_tolerance, bool is_lossy)
@@ -42,7 +42,7 @@ void sim_intent_widen(struct sim_world *world, uint32_t intents, bool exceeds_to
 struct ending_scenario served_observe_scenario(const struct sim_world *world)
 {
     return (struct ending_scenario){.intents = world->served->intents,
-                                    .is_strict = world->served->is_strict,
+                                    .is_fuzzer = world->served->is_fuzzer,
                                     .exceeds_tolerance = world->options.tolerance_exceeded,
                                     .is_lossy = world->options.tolerance_lossy,
                                     .is_trial = sim_steps_have_fault(world)};
@@ -51,9 +51,4 @@ struct ending_scenario served_observe_scenario(const struct sim_world *world)
 bool sim_intends(const struct sim_world *world, enum sim_intent intent)
 {
     return ending_intends(served_observe_scenario(world), intent);
-}
-
-bool sim_intent_is_inferred(const struct sim_world *world)
-{
-    return !world->served->is_strict;
 }

@@ -11,11 +11,9 @@ struct sim_world;
 extern const char *const sim_intent_names[SIM_INTENT_COUNT + 1];
 
 /* Call it at the start of a run. `intents` has a bit for each. */
-void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_strict);
+void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_fuzzer);
 /* Adds to what the scenario has declared, for the rest of the run. */
 void sim_intent_widen(struct sim_world *world, uint32_t intents, bool exceeds_tolerance, bool is_lossy);
 bool sim_intends(const struct sim_world *world, enum sim_intent intent);
-/* May an assertion or a fault stand in for a declaration? Not in a strict run. */
-bool sim_intent_is_inferred(const struct sim_world *world);
 
 #endif

@@ -10,14 +10,11 @@ struct ending_fate served_observe_fate(const struct sim_machine *member)
     const struct sim_world *world = member->world;
     return (struct ending_fate){.has_started = member->has_started,
                                 .is_alive = member->is_alive,
-                                .is_booting = member->as_member.is_booting,
                                 .is_wiped = member->is_wiped,
                                 .was_killed = member->killed_by != SIM_DOOM_NONE,
                                 .end = member->end,
                                 .is_removed = served_removal_of(member) == SIM_REMOVED ||
                                               member->as_member.is_left_behind,
-                                .started_ns = world->served->members[member->number].started_ns,
-                                .election_ns = world->options.cluster.election_ns,
                                 .runs_servers = sim_world_can(world, SIM_CAN_PROCESSES),
                                 .has_driver = world->target->hooks != NULL,
                                 .survives_crashes = sim_world_can(world, SIM_CAN_CRASH)};
@@ -29,39 +26,18 @@ bool sim_member_comes_back(const struct sim_machine *machine)
     return ending_comes_back(&fate);
 }
 
-uint64_t sim_served_lost_members(const struct sim_world *world)
-{
-    uint64_t lost = 0;
-    for (uint32_t number = 1; number <= world->member_count; number++) {
-        struct ending_fate fate = served_observe_fate(world->machines[number]);
-        lost |= (uint64_t)ending_is_lost(&fate, world->now_ns) << (number - 1);
-    }
-    return lost;
-}
-
-void sim_served_observed(struct sim_world *world, uint64_t lost)
-{
-    struct sim_served *served = world->served;
-    served->history.assertion_count++;
-    served_assert_exits(world, lost);
-    served->history.asserted_lost = (served->history.asserted_lost | lost) & sim_served_lost_members(world);
-}
-
-struct ending_start served_observe_start(const struct sim_machine *member)
+static struct ending_start observe_start(const struct sim_machine *member)
 {
     const struct sim_world *world = member->world;
     const struct sim_boot *boot = &member->as_member.boot;
     return (struct ending_start){
         .is_first = member->as_member.member_id == RAFT_NONE,
-        .is_by_hand = world->options.cluster.start_none,
-        .has_own_token = boot->token != NULL,
         .has_own_peers = boot->has_peers,
         .has_own_discovery = boot->discovery != NULL,
         .has_own_srv = boot->srv != NULL,
         .has_own_name = boot->name != NULL,
         .has_own_url = boot->url != NULL,
         .is_held = member->held_until_ns > world->now_ns,
-        .is_loss_asserted = (world->served->history.asserted_lost & ending_bit(member->number)) != 0,
     };
 }
 
@@ -74,7 +50,7 @@ void sim_served_never_started(const struct sim_machine *member)
     };
     struct sim_world *world = member->world;
     enum ending_delay delay =
-        ending_rule_on_delay(served_observe_start(member), served_observe_scenario(world));
+        ending_rule_on_delay(observe_start(member), served_observe_scenario(world));
     if (delay != ENDING_DELAY_UNEXPLAINED) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "a member never finished its start, %s", clauses[delay]);
@@ -96,8 +72,7 @@ void served_check_refusals(struct sim_world *world)
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *machine = world->machines[number];
         struct ending_fate fate = served_observe_fate(machine);
-        enum ending_refusal refusal =
-            ending_rule_on_refusal(&fate, served_observe_start(machine), served_observe_scenario(world));
+        enum ending_refusal refusal = ending_rule_on_refusal(&fate, served_observe_scenario(world));
 
         if (refusal == ENDING_REFUSAL_INTENDED) {
             check_fact_waived(world->check, CHECK_FACT_PROCESSES,

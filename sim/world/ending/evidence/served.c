@@ -53,7 +53,6 @@ void sim_served_starting(const struct sim_machine *member)
         own->epoch = served->epoch;
         own->applied = 0;
         own->recovered_ns = member->as_member.restore ? member->world->now_ns : 0;
-        served->history.is_start_asserted = false;
     }
 }
 
@@ -91,10 +90,6 @@ void sim_served_sent(struct sim_world *world, uint32_t client, enum sim_access a
     }
 
     served->history.has_sent = true;
-    if (!served->has_own_request && !is_health_read(served, client, access)) {
-        served->has_own_request = true;
-        served->history.is_request_asserted = false;
-    }
 }
 
 static bool is_member_booting(const struct sim_world *world)
@@ -157,18 +152,6 @@ void sim_served_stalled(struct sim_world *world)
     world->served->history.has_stalled = true;
 }
 
-void sim_served_asserted(struct sim_world *world)
-{
-    world->served->history.is_start_asserted = true;
-    world->served->history.is_request_asserted = world->served->history.has_sent;
-    world->served->asserted_ns = world->now_ns;
-}
-
-bool sim_served_is_fault_asserted(const struct sim_world *world, enum sim_fault_kind kind)
-{
-    return world->faults->injected[kind] > 0 && world->served->asserted_ns > world->faults->injected_ns[kind];
-}
-
 void sim_served_lost_quorum(struct sim_world *world)
 {
     world->served->history.lacks_quorum = true;
@@ -185,9 +168,9 @@ static bool maybe_waive(struct check *check, const char *what, enum ending_excus
     static const char *const clauses[] = {
         [ENDING_TOLERATED] = ", which the scenario's tolerance permits",
         [ENDING_INTENDED] = ", which the scenario intends",
-        [ENDING_ASSERTED] = ", and the scenario asserts the outcome",
+        [ENDING_ASSERTED] = ", and the scenario asserts that failure",
         [ENDING_PROGRESS_DISABLED] = ", and the progress checker is disabled",
-        [ENDING_HINDERED] = " under the scenario's faults and limits, only Faultline's own final write",
+        [ENDING_HINDERED] = " under the fuzzer's faults and limits, only Faultline's own final write",
     };
     if (excuse == ENDING_NO_EXCUSE) {
         return false;
@@ -226,10 +209,9 @@ static void report(struct check *check, struct ending_ruling ruling, const char 
     }
 }
 
-static bool maybe_waive_clusters(struct sim_world *world, bool is_asserted)
+static bool maybe_waive_clusters(struct sim_world *world)
 {
-    enum ending_excuse excuse =
-        ending_excuse_of(served_observe_scenario(world), SIM_INTENT_SEVERAL_CLUSTERS, is_asserted);
+    enum ending_excuse excuse = ending_excuse_of(served_observe_scenario(world), SIM_INTENT_SEVERAL_CLUSTERS);
     return maybe_waive(world->check, "the members formed several clusters", excuse);
 }
 
@@ -246,8 +228,6 @@ struct ending_run served_observe_run(const struct sim_world *world)
                                .plan = check_plan_of(world->check),
                                .guarantees = world->target->guarantees,
                                .member_count = world->member_count,
-                               .quorums = check_quorums_of(world->check),
-                               .lost = sim_served_lost_members(world),
                                .has_had_leader = world->led_count > 0,
                                .has_fault = sim_has_fault(world),
                                .has_written = world->has_probed_write};
@@ -261,8 +241,7 @@ void sim_served_conclude(struct sim_world *world)
         check_fact_shown(world->check, CHECK_FACT_SERVED);
         return;
     }
-    if (served_find_split(world, split) &&
-        !maybe_waive_clusters(world, world->served->history.is_start_asserted)) {
+    if (served_find_split(world, split) && !maybe_waive_clusters(world)) {
         check_fact_missing(world->check, CHECK_FACT_SERVED,
                            "the members formed several clusters: m%" PRIu32 " leads %" PRIx64
                            ", and m%" PRIu32 " leads %" PRIx64 ". " REMEDY,
@@ -270,9 +249,7 @@ void sim_served_conclude(struct sim_world *world)
                            sim_intent_names[SIM_INTENT_SEVERAL_CLUSTERS]);
     }
     uint32_t rivals[2];
-    if (!world->options.tolerance_exceeded && sim_served_find_rivals(world, rivals) &&
-        !maybe_waive_clusters(world, world->served->history.is_start_asserted &&
-                                         world->options.cluster.start_none)) {
+    if (!world->options.tolerance_exceeded && sim_served_find_rivals(world, rivals) && !maybe_waive_clusters(world)) {
         check_fact_missing(
             world->check, CHECK_FACT_SERVED,
             "the members formed several clusters: m%" PRIu32 " and m%" PRIu32

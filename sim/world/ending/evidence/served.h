@@ -42,14 +42,6 @@ void sim_served_contacted(struct sim_world *world);
 void sim_served_stalled(struct sim_world *world);
 /* Its cluster has converged, but the member is still starting. Violates `progress`, unless the scenario is the cause. */
 void sim_served_never_started(const struct sim_machine *member);
-/* The scenario has evaluated an assertion of its own. */
-void sim_served_asserted(struct sim_world *world);
-/* Has one followed the last injection of this kind of fault? */
-bool sim_served_is_fault_asserted(const struct sim_world *world, enum sim_fault_kind kind);
-/* The members that the final healing would not bring back, as bits by number, from bit 0. */
-uint64_t sim_served_lost_members(const struct sim_world *world);
-/* An assertion has taken the loss of these members into account. */
-void sim_served_observed(struct sim_world *world, uint64_t lost);
 /* The run has settled, and no cluster has a live quorum. */
 void sim_served_lost_quorum(struct sim_world *world);
 /* Finds two members of a driver's cluster that both say that they lead. */

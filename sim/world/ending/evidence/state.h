@@ -46,14 +46,12 @@ struct sim_served {
     struct ending_history history;
     uint32_t health_client; /* Sends the reads of c:await_healthy. */
     struct ending_outcomes health_reads;
-    bool has_own_request; /* The scenario has sent a request besides those reads. */
     bool was_contacted;
     struct ending_workload workloads[ENDING_WORKLOAD_COUNT];
     bool has_generator;  /* c:load or c:workload was called, */
     bool has_sent_since; /* and some request was sent afterwards. */
     uint32_t intents;
-    bool is_strict;
-    uint64_t asserted_ns; /* Of the last assertion. */
+    bool is_fuzzer;
 };
 
 static inline enum sim_removal served_removal_of(const struct sim_machine *member)
@@ -71,12 +69,9 @@ struct ending_run served_observe_run(const struct sim_world *world);
 
 /* outage.c */
 struct ending_fate served_observe_fate(const struct sim_machine *member);
-struct ending_start served_observe_start(const struct sim_machine *member);
 void served_check_refusals(struct sim_world *world);
 
 /* exits.c */
-/* An assertion has taken the loss of these members into account. */
-void served_assert_exits(struct sim_world *world, uint64_t lost);
 void served_check_exit(struct sim_world *world, uint32_t number);
 
 /* clusters.c */

@@ -7,26 +7,44 @@
 #include "sim/world/ending/evidence/state.h"
 #include "sim/world/faults/record.h"
 
-uint32_t sim_used_workload_bit(const struct wire_request *request)
+/* The bits above those of the workloads stand for reads and writes. */
+enum { READS_BIT = 1 << ENDING_WORKLOAD_COUNT, WRITES_BIT = READS_BIT << 1 };
+
+uint32_t sim_used_kinds_of(const struct wire_request *request)
 {
+    uint32_t kinds = 0;
     enum ending_workload_kind kind = ending_workload_of(request);
-    return kind == ENDING_WORKLOAD_COUNT ? 0 : UINT32_C(1) << kind;
+    if (kind != ENDING_WORKLOAD_COUNT) {
+        kinds |= UINT32_C(1) << kind;
+    }
+    if (sim_access_of(request) == SIM_ACCESS_READ) {
+        kinds |= READS_BIT;
+    } else if (sim_access_of(request) == SIM_ACCESS_WRITE) {
+        kinds |= WRITES_BIT;
+    }
+    return kinds;
 }
 
 static struct ending_workload *workload_of(const struct sim_world *world, uint32_t client,
                                            const struct wire_request *request)
 {
-    uint32_t bit = sim_used_workload_bit(request);
-    return bit == 0 || sim_client_is_probe(world, client) ? NULL
-                                                          : &world->served->workloads[__builtin_ctz(bit)];
+    enum ending_workload_kind kind = ending_workload_of(request);
+    if (kind == ENDING_WORKLOAD_COUNT || sim_client_is_probe(world, client)) {
+        return NULL;
+    }
+    return &world->served->workloads[kind];
 }
 
-void sim_used_asserted(struct sim_world *world, uint32_t workloads)
+void sim_used_asserted(struct sim_world *world, uint32_t failed_kinds)
 {
+    struct sim_served *served = world->served;
     for (size_t kind = 0; kind < ENDING_WORKLOAD_COUNT; kind++) {
-        struct ending_workload *workload = &world->served->workloads[kind];
-        workload->is_asserted |= workload->was_sent && (workloads >> kind & 1);
+        struct ending_workload *workload = &served->workloads[kind];
+        workload->precedes_assertion |= workload->was_sent;
+        workload->outcomes.is_asserted |= workload->was_sent && (failed_kinds >> kind & 1);
     }
+    served->history.reads.is_asserted |= served->history.reads.has_failed && (failed_kinds & READS_BIT);
+    served->history.writes.is_asserted |= served->history.writes.has_failed && (failed_kinds & WRITES_BIT);
 }
 
 void sim_used_generating(struct sim_world *world)

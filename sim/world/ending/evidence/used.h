@@ -20,10 +20,10 @@ void sim_used_generating(struct sim_world *world);
 void sim_used_sent(struct sim_world *world, uint32_t client, const struct wire_request *request);
 void sim_used_returned(struct sim_world *world, uint32_t client, const struct wire_request *request,
                        const struct wire_response *response);
-/* Returns 0 if the request belongs to no workload. */
-uint32_t sim_used_workload_bit(const struct wire_request *request);
-/* An assertion has taken the outcomes of these workloads into account. */
-void sim_used_asserted(struct sim_world *world, uint32_t workloads);
+/* The kinds to which the request belongs, as a set of bits. UINT32_MAX is the set of all kinds. */
+uint32_t sim_used_kinds_of(const struct wire_request *request);
+/* The scenario evaluates an assertion, and has tested the results of failed requests of these kinds. */
+void sim_used_asserted(struct sim_world *world, uint32_t failed_kinds);
 /* Adds the counts, for a run that has reached its end. A default fuzz campaign must test every guarantee, and
  * any other only those whose requests it sends. `is_random`: a fuzzer chose the requests, so refusals are no mistake. */
 void sim_used_conclude(struct sim_world *world, bool must_test_all, bool is_random);

@@ -11,6 +11,7 @@
 struct ending_outcomes {
     bool has_succeeded;
     bool has_failed;
+    bool is_asserted;  /* An assertion has tested the result of a request that failed. */
     bool was_hindered; /* The scenario's faults or limits explain a failure, */
     bool is_broken;    /* or one would have happened without them. */
 };

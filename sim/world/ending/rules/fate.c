@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/ending/rules/fate.h"
 
-enum { START_ELECTIONS = 2 };
-
 static bool is_down_with_disk(const struct ending_fate *fate)
 {
     return fate->has_started && !fate->is_alive && !fate->is_wiped;
@@ -14,14 +12,6 @@ bool ending_comes_back(const struct ending_fate *fate)
     bool has_lost_state = fate->has_driver && !fate->survives_crashes;
     return is_down_with_disk(fate) && !is_removed_server && !has_lost_state &&
            (fate->was_killed || fate->end == MEMBER_END_STOPPED);
-}
-
-bool ending_is_lost(const struct ending_fate *fate, uint64_t now_ns)
-{
-    if (!fate->is_alive) {
-        return !ending_comes_back(fate);
-    }
-    return fate->is_booting && now_ns - fate->started_ns > START_ELECTIONS * fate->election_ns;
 }
 
 bool ending_is_missed(const struct ending_fate *fate, bool is_replaced)
@@ -37,7 +27,7 @@ static bool has_own_addresses(struct ending_start start)
            start.has_own_url;
 }
 
-static enum ending_refusal rule_on_loss(struct ending_start start, struct ending_scenario scenario)
+static enum ending_refusal rule_on_loss(struct ending_scenario scenario)
 {
     if (scenario.exceeds_tolerance || scenario.is_trial) {
         return ENDING_NO_OBJECTION;
@@ -45,24 +35,17 @@ static enum ending_refusal rule_on_loss(struct ending_start start, struct ending
     if (ending_intends(scenario, SIM_INTENT_REFUSED_START)) {
         return ENDING_REFUSAL_INTENDED;
     }
-
-    bool seems_intended =
-        start.is_by_hand || start.has_own_token || has_own_addresses(start) || start.is_loss_asserted;
-    if (seems_intended && !scenario.is_strict) {
-        return ENDING_NO_OBJECTION;
-    }
     return ENDING_REFUSAL_UNEXPLAINED;
 }
 
-enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struct ending_start start,
-                                           struct ending_scenario scenario)
+enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struct ending_scenario scenario)
 {
     bool has_refused =
         is_down_with_disk(fate) && (fate->end == MEMBER_END_BOOTSTRAP || fate->end == MEMBER_END_OPTIONS);
     if (!has_refused || ending_comes_back(fate)) {
         return ENDING_NO_OBJECTION;
     }
-    return rule_on_loss(start, scenario);
+    return rule_on_loss(scenario);
 }
 
 bool ending_has_ended_itself(const struct ending_fate *fate)
@@ -77,7 +60,7 @@ enum ending_refusal ending_rule_on_exit(struct ending_exit exit, struct ending_s
     if (exit.is_awaited || exit.follows_disk_error || exit.has_supervisor_restarted || is_repaired) {
         return ENDING_NO_OBJECTION;
     }
-    return rule_on_loss(exit.start, scenario);
+    return rule_on_loss(scenario);
 }
 
 enum ending_delay ending_rule_on_delay(struct ending_start start, struct ending_scenario scenario)

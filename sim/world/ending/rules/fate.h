@@ -1,9 +1,7 @@
 /* Decides what it means that a member is down, or still starting, at the end of a run.
  *
- * A member that the final healing restarts is not lost, and neither is one that has only just begun to start. A scenario
- * may mean a member to refuse its start. It declares that or, unless it is strict, configures the member itself or makes
- * an assertion once the member is lost. The same goes for any member that ends by itself, if a wait for all live members
- * has then left it out. */
+ * A scenario that means a member to refuse its start declares that. The same goes for any member that ends by itself, if a
+ * wait for all live members has then left it out. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ENDING_RULES_FATE_H
 #define SIM_WORLD_ENDING_RULES_FATE_H
@@ -12,27 +10,22 @@
 #include "sim/world/ending/rules/intent.h"
 
 struct ending_fate {
-    bool has_started, is_alive, is_booting, is_wiped;
+    bool has_started, is_alive, is_wiped;
     bool was_killed;
     enum member_end end;
     bool is_removed; /* The removal was acknowledged. */
-    uint64_t started_ns;
-    uint64_t election_ns;
     bool runs_servers, has_driver, survives_crashes; /* Properties of the target. */
 };
 
 /* The scenario's part in a member's start. */
 struct ending_start {
     bool is_first;
-    bool is_by_hand; /* The scenario starts every member itself. */
-    bool has_own_token, has_own_peers, has_own_discovery, has_own_srv, has_own_name, has_own_url;
+    bool has_own_peers, has_own_discovery, has_own_srv, has_own_name, has_own_url;
     bool is_held; /* The scenario delays one of its threads. */
-    bool is_loss_asserted;
 };
 
 /* An exit that such a wait has met. */
 struct ending_exit {
-    struct ending_start start;
     bool is_awaited;
     bool follows_disk_error;
     bool has_supervisor_restarted;
@@ -50,11 +43,9 @@ enum ending_delay {
 
 /* Whether the final healing restarts the member: a fault ended it, not a decision of its own, and it has its data. */
 bool ending_comes_back(const struct ending_fate *fate);
-bool ending_is_lost(const struct ending_fate *fate, uint64_t now_ns);
 /* Whether the final reads should have examined the member. `is_replaced`: a newer cluster has taken the place of its own. */
 bool ending_is_missed(const struct ending_fate *fate, bool is_replaced);
-enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struct ending_start start,
-                                           struct ending_scenario scenario);
+enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struct ending_scenario scenario);
 /* Whether it is down although no fault, request, removal or wipe has ended it. */
 bool ending_has_ended_itself(const struct ending_fate *fate);
 enum ending_refusal ending_rule_on_exit(struct ending_exit exit, struct ending_scenario scenario);

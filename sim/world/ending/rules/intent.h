@@ -1,6 +1,6 @@
 /* Decides whether a scenario means an outcome that would otherwise suggest a mistake in it.
  *
- * The scenario says so with `intends` or `tolerance`. Unless it is strict, it may instead assert the outcome. */
+ * The scenario says so with `intends` or `tolerance`. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ENDING_RULES_INTENT_H
 #define SIM_WORLD_ENDING_RULES_INTENT_H
@@ -23,7 +23,7 @@ enum sim_intent {
 
 struct ending_scenario {
     uint32_t intents; /* A bit for each. */
-    bool is_strict;
+    bool is_fuzzer;   /* Its faults are random, so it cannot say which requests they will break. */
     bool exceeds_tolerance, is_lossy;
     bool is_trial; /* --exhaust has injected a fault. Such a run has its own rules, in steps/service.c. */
 };
@@ -32,13 +32,12 @@ enum ending_excuse {
     ENDING_NO_EXCUSE,
     ENDING_TOLERATED,
     ENDING_INTENDED,
-    ENDING_ASSERTED,
+    ENDING_ASSERTED, /* An assertion has tested the result of a failed request. */
     ENDING_PROGRESS_DISABLED,
-    ENDING_HINDERED /* The scenario's faults and limits explain the failures. */
+    ENDING_HINDERED /* A fuzzer's faults and limits explain the failures. */
 };
 
 bool ending_intends(struct ending_scenario scenario, enum sim_intent intent);
-enum ending_excuse ending_excuse_of(struct ending_scenario scenario, enum sim_intent intent,
-                                    bool is_asserted);
+enum ending_excuse ending_excuse_of(struct ending_scenario scenario, enum sim_intent intent);
 
 #endif

@@ -38,10 +38,17 @@ static enum ending_outcome outcome_of(const struct ending_run *run)
 static enum ending_excuse excuse_for_workload(const struct ending_run *run, enum sim_intent intent)
 {
     const struct ending_history *history = &run->history;
-    bool is_asserted = history->has_sent ? history->is_request_asserted : history->is_start_asserted;
-    enum ending_excuse declared = ending_excuse_of(run->scenario, intent, is_asserted);
+    enum ending_excuse declared = ending_excuse_of(run->scenario, intent);
     if (declared != ENDING_NO_EXCUSE) {
         return declared;
+    }
+
+    const struct ending_outcomes *failed = &history->reads;
+    if (history->writes.has_failed) {
+        failed = &history->writes;
+    }
+    if (failed->has_failed && failed->is_asserted) {
+        return ENDING_ASSERTED;
     }
 
     /* Disabling `progress` waives only that checker's own finding: a quorum that lives, and does not serve. */
@@ -50,9 +57,8 @@ static enum ending_excuse excuse_for_workload(const struct ending_run *run, enum
         return ENDING_PROGRESS_DISABLED;
     }
 
-    const struct ending_outcomes *failed = history->writes.has_failed ? &history->writes : &history->reads;
     bool has_worked = run->has_written || (history->was_healthy && !history->writes.has_failed);
-    if (failed->was_hindered && !failed->is_broken && has_worked && !run->scenario.is_strict) {
+    if (failed->was_hindered && !failed->is_broken && has_worked && run->scenario.is_fuzzer) {
         return ENDING_HINDERED;
     }
     return ENDING_NO_EXCUSE;
@@ -72,15 +78,6 @@ struct ending_ruling ending_rule_on_workload(const struct ending_run *run)
     return ruling;
 }
 
-static bool is_outage_asserted(const struct ending_run *run)
-{
-    const struct ending_history *history = &run->history;
-    bool has_lost_since = (run->lost & ~history->asserted_lost) != 0;
-    struct check_poll left = check_poll_of_first(run->member_count, ~history->asserted_lost);
-    bool had_lost_quorum = !check_is_quorum(run->quorums, CHECK_TO_SERVE, left);
-    return history->assertion_count > 0 && (!has_lost_since || had_lost_quorum);
-}
-
 struct ending_ruling ending_rule_on_outage(const struct ending_run *run)
 {
     /* Where the checker `progress` can run, a stall is its finding. */
@@ -95,7 +92,7 @@ struct ending_ruling ending_rule_on_outage(const struct ending_run *run)
                                    .excuse = ENDING_TOLERATED,
                                    .remedy = SIM_INTENT_NO_QUORUM};
     if (!run->scenario.is_lossy) {
-        ruling.excuse = ending_excuse_of(run->scenario, ruling.remedy, is_outage_asserted(run));
+        ruling.excuse = ending_excuse_of(run->scenario, ruling.remedy);
     }
     return ruling;
 }

@@ -4,14 +4,12 @@
  * final write shows only that the cluster works, so it counts only if no request of the scenario had an outcome. The reads
  * of c:await_healthy likewise count only if no read of the scenario had one.
  *
- * A scenario may break its cluster on purpose (intent.h). An assertion then counts only if it follows the bootstrap and the
- * first request. For a cluster that no longer serves at the end, it must follow the loss of the members. */
+ * A scenario may break its cluster on purpose (intent.h), or assert that a request fails. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ENDING_RULES_SERVED_H
 #define SIM_WORLD_ENDING_RULES_SERVED_H
 
 #include "sim/check/check.h"
-#include "sim/check/quorums.h"
 #include "sim/world/ending/rules/failure.h"
 #include "sim/world/ending/rules/intent.h"
 
@@ -22,12 +20,7 @@ struct ending_history {
     bool has_sent;
     bool was_healthy; /* A read of c:await_healthy has succeeded. */
     bool has_stalled;
-    /* An assertion says nothing about what comes after it. */
-    bool is_start_asserted;   /* One has followed the last start of an empty member, */
-    bool is_request_asserted; /* or the first request. */
-    uint64_t assertion_count;
-    uint64_t asserted_lost; /* The members whose loss the scenario has asserted. */
-    bool lacks_quorum;      /* At the end. */
+    bool lacks_quorum; /* At the end. */
 };
 
 struct ending_run {
@@ -36,8 +29,6 @@ struct ending_run {
     struct check_plan plan;
     uint64_t guarantees; /* The driver's, as bits of checkers. */
     uint32_t member_count;
-    const struct check_quorums *quorums;
-    uint64_t lost; /* See fate.h. */
     bool has_had_leader;
     bool has_fault;
     bool has_written; /* The final write has succeeded. */

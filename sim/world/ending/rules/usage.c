@@ -121,8 +121,7 @@ static bool is_workload_due(const struct ending_usage *usage, enum ending_worklo
 {
     const struct ending_run *run = &usage->run;
     const struct ending_workload *workload = &usage->workloads[kind];
-    bool is_intended = ending_intends(run->scenario, SIM_INTENT_FAILED_REQUESTS) ||
-                       (workload->is_asserted && !run->scenario.is_strict);
+    bool is_intended = ending_intends(run->scenario, SIM_INTENT_FAILED_REQUESTS) || workload->outcomes.is_asserted;
     if (is_intended || is_excused(usage)) {
         return false;
     }
@@ -150,7 +149,7 @@ static bool has_evidence(const struct ending_usage *usage, enum ending_workload_
 static bool relies_on_checkers(const struct ending_usage *usage)
 {
     const struct ending_workload *puts = &usage->workloads[ENDING_PUT];
-    return !usage->has_unobserved_client || (puts->outcomes.has_succeeded && !puts->is_asserted);
+    return !usage->has_unobserved_client || (puts->outcomes.has_succeeded && !puts->precedes_assertion);
 }
 
 static uint64_t due_guarantees(const struct ending_usage *usage)

@@ -36,7 +36,7 @@ enum ending_workload_kind {
 struct ending_workload {
     bool was_sent;
     bool was_refused; /* Every time; only for administrative requests. */
-    bool is_asserted; /* Since its first request. */
+    bool precedes_assertion; /* The scenario has evaluated one since the first request. */
     struct ending_outcomes outcomes;
     uint64_t failed_ns;   /* When the last request failed. */
     uint32_t doubt_count; /* Failures whose client had written successfully since the one before. */
