@@ -17,7 +17,8 @@ std = {
 }
 max_line_length = 120
 -- All but the first are wrong on purpose.
-exclude_files = { "**/faultline.d.lua", "**/doubtful.lua", "tests/script/strict/cases/**" }
+exclude_files = { "**/faultline.d.lua", "**/doubtful.lua", "tests/script/strict/cases/**",
+  "tests/script/strict/defaults/**" }
 unused_args = false
 -- Drivers have their own globals: scenarios/manual/driver-reference.md.
 files["**/*driver.lua"] = {

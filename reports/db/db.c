@@ -282,7 +282,10 @@ static void put_metric_times(struct report_db *db, sqlite3_int64 id, uint64_t se
         (void)sqlite3_bind_int64(row, 1, id);
         report_db_bind_number(row, 2, seed);
         (void)sqlite3_bind_int64(row, 3, i);
-        report_db_bind_number(row, 4, outcome->metrics[i].time_ns);
+        (void)sqlite3_bind_null(row, 4);
+        if (outcome->metrics[i].time_ns != SCRIPT_NO_TIME) {
+            report_db_bind_number(row, 4, outcome->metrics[i].time_ns);
+        }
         report_db_step(db, row);
     }
 }

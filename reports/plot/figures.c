@@ -229,7 +229,7 @@ void report_figures_put_run(struct report_figures *figures, const struct campaig
         fprintf(figures->values, "%" PRIu64 ",", seed);
         put_text(figures->values, metric->name, ',');
         put_number(figures->values, metric->value, ',');
-        put_number(figures->values, (double)metric->time_ns / 1e9, '\n');
+        put_number(figures->values, metric->time_ns == SCRIPT_NO_TIME ? (double)NAN : (double)metric->time_ns / 1e9, '\n');
     }
     if (figures->values && ferror(figures->values) != 0) {
         fail(figures, figures->folder);

@@ -223,6 +223,8 @@ enum script_verdict {
     SCRIPT_INAPPLICABLE /* It needs what the core on trial does not offer. */
 };
 
+#define SCRIPT_NO_TIME UINT64_MAX /* Of a sample that belongs to no moment, such as a request that was never sent. */
+
 struct script_metric {
     const char *name;
     double value;     /* Rounded to 12 digits. */

@@ -45,7 +45,7 @@ static double statistic(const struct campaign_metric *metric, const char *stat)
         {"min", all.min},
         {"max", all.max},
         {"mean", all.mean},
-        {"count", (double)metric->count},
+        {"count", (double)(metric->count - metric->unserved_count)},
     };
     for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
         if (strcmp(known[i].name, stat) == 0) {

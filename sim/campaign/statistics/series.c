@@ -45,7 +45,11 @@ void campaign_series_add_run(struct campaign_tally *tally, uint64_t seed,
     /* A run whose load had no success has no sample, and its rate is 0. */
     json_t *activity = outcome->activity ? json_loads(outcome->activity, 0, NULL) : NULL;
     const json_t *recording = json_object_get(activity, "recording_ns");
-    bool has_samples = outcome->metric_count > 0;
+    uint32_t timed_count = outcome->metric_count;
+    while (timed_count > 0 && outcome->metrics[timed_count - 1].time_ns == SCRIPT_NO_TIME) {
+        timed_count--;
+    }
+    bool has_samples = timed_count > 0;
     if (!has_samples && !recording) {
         json_decref(activity);
         return;
@@ -57,7 +61,7 @@ void campaign_series_add_run(struct campaign_tally *tally, uint64_t seed,
         run.origin_ns = (uint64_t)json_integer_value(recording);
     }
 
-    run.length_ns = has_samples ? outcome->metrics[outcome->metric_count - 1].time_ns - run.origin_ns : 0;
+    run.length_ns = has_samples ? outcome->metrics[timed_count - 1].time_ns - run.origin_ns : 0;
     uint64_t end_ns =
         time_in(&run, activity, json_object_get(activity, "healed_ns") ? "healed_ns" : "end_ns");
     run.length_ns = end_ns > run.length_ns ? end_ns : run.length_ns;
@@ -183,7 +187,12 @@ static struct campaign_series_step take_step(struct series *series, struct campa
         struct campaign_metric samples = {.values = series->samples};
         assert(times_ns || at->next >= at->end);
         for (; at->next < at->end && times_ns[at->next] - run->origin_ns < interval.to_ns; at->next++) {
-            samples.values[samples.count++] = series->metric->unsorted[at->next];
+            double value = series->metric->unsorted[at->next];
+            bool has_failed = series->metric->unserved_count > 0 && value >= series->metric->timeout;
+            if (is_counted && has_failed) {
+                continue;
+            }
+            samples.values[samples.count++] = value;
             time_sum_s += (double)(times_ns[at->next] - run->origin_ns) / 1e9;
         }
         sample_count += samples.count;

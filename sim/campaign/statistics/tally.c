@@ -166,6 +166,19 @@ static uint64_t sample_of(const struct campaign_tally *tally, uint64_t seed)
     return size > 1 ? (seed - 1) / size : seed;
 }
 
+static void add_unserved(struct campaign_tally *tally, const struct script_outcome *outcome)
+{
+    struct check_evidence_reader reader = {.limits = outcome->limits, .limit_count = outcome->limit_count};
+    while (outcome->metric_count > 0 && check_evidence_next(&reader, CHECK_EVIDENCE_UNSERVED_REQUESTS)) {
+        struct campaign_metric *metric = metric_named(tally, reader.evidence.subject);
+        double timeout = strtod(reader.evidence.detail, NULL) / 1e9;
+        if (metric->unserved_count == 0 || timeout < metric->timeout) {
+            metric->timeout = timeout;
+        }
+        metric->unserved_count += reader.evidence.count;
+    }
+}
+
 static void add_lists(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome, bool has_held)
 {
     for (uint32_t i = 0; i < outcome->metric_count; i++) {
@@ -190,6 +203,7 @@ static void add_lists(struct campaign_tally *tally, uint64_t seed, const struct 
                 (struct campaign_point){.seed = seed, .value = outcome->metrics[i].value};
         }
     }
+    add_unserved(tally, outcome);
     for (uint32_t i = 0; i < outcome->sometimes_count; i++) {
         sometimes_named(tally, outcome->sometimes[i].name)->runs_true += outcome->sometimes[i].was_true;
     }

@@ -60,6 +60,8 @@ struct campaign_metric {
     struct campaign_declaration declared; /* Once the tally is closed. */
     uint64_t *times_ns; /* The time of each value in `unsorted`, if the experiment has a figure over time. */
     uint64_t held_run_count; /* The runs that held and have a value, */
+    uint64_t unserved_count; /* Of a load's latencies, those of failed and unsent requests. No count includes them. */
+    double timeout;          /* The value of each failed one. */
     uint64_t last_run;       /* and the latest one's place among all runs. */
 };
 

@@ -1,7 +1,6 @@
 -- A scenario sets something up, breaks it, and says what must be true. The checkers of the server's
 -- guarantees (no write lost, members agree …) run without being asked.
 scenario "a write survives a crash of the leader" {
-  strict = true,
   seeds = 10,
   run = function(c)
     c:await_healthy()

@@ -1,6 +1,5 @@
 -- An acknowledged write survives a leader crash. This fails until the core elects a leader.
 scenario "a first write outlives its leader" {
-  strict = true,
   seeds = 20, limit = 10*min,
   cluster = { members = 3 },
   run = function(c)

@@ -16,6 +16,7 @@
 #include "sim/world/activity/activity.h"
 #include "sim/world/ending/evidence/used.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
@@ -137,10 +138,26 @@ struct latency_metric {
     char name[];
 };
 
-static void record_latency(void *context, uint64_t latency_ns)
+static void record_latency(void *context, struct sim_load_sample sample)
 {
-    struct latency_metric *metric = context;
-    script_metric_add(metric->run, metric->name, (double)latency_ns / 1e9);
+    const struct latency_metric *metric = context;
+    struct script_run *run = metric->run;
+    for (uint64_t i = 0; i < sample.count; i++) {
+        script_metric_add(run, metric->name, (double)sample.latency_ns / 1e9);
+        if (!sample.is_timed) {
+            run->metrics[run->metric_count - 1].time_ns = SCRIPT_NO_TIME;
+        }
+    }
+
+    if (sample.timeout_ns > 0) {
+        char timeout[24];
+        (void)snprintf(timeout, sizeof timeout, "%" PRIu64, sample.timeout_ns);
+        check_evidence_add(sim_world_check(run->world),
+                           (struct check_evidence){.kind = CHECK_EVIDENCE_UNSERVED_REQUESTS,
+                                                   .subject = metric->name,
+                                                   .detail = timeout,
+                                                   .count = sample.count});
+    }
 }
 
 /* The registry owns the result, since a load outlives its Lua object. */

@@ -20,6 +20,20 @@ bool script_calls_method(const struct script_node *node, const char *const *name
     return script_node_is_among(script_node_key(node, SCRIPT_NODE_METHOD), SCRIPT_NODE_KEY, names);
 }
 
+const struct script_node *script_called_function(const struct script_node *call)
+{
+    const struct script_node *callee = script_node_origin(call->first);
+    if (callee->kind == SCRIPT_NODE_FUNCTION) {
+        return callee;
+    }
+    for (const struct script_node *use = callee->symbol ? callee->symbol->uses : NULL; use; use = use->next_use) {
+        if (use->parent->kind == SCRIPT_NODE_DEFINE) {
+            return use->next;
+        }
+    }
+    return NULL;
+}
+
 bool script_is_api_result(const struct script_node *value)
 {
     return script_node_origin(value)->kind == SCRIPT_NODE_METHOD;

@@ -22,6 +22,8 @@ bool script_calls_global(const struct script_node *node, const char *name);
 bool script_calls_library(const struct script_node *node, const char *library);
 /* Whether it calls a method with one of these names, which end with NULL. */
 bool script_calls_method(const struct script_node *node, const char *const *names);
+/* The FUNCTION that a CALL runs, or NULL if the file's text does not show one. */
+const struct script_node *script_called_function(const struct script_node *call);
 /* Whether the text shows that a method has returned the value. */
 bool script_is_api_result(const struct script_node *value);
 /* Whether the value comes from a table constructor or from JSON, so that the API's names mean nothing in it. */

@@ -33,7 +33,7 @@ static bool calls_injector(const struct script_node *node)
 /* A callback may well pass a fault on to a function that the text does not show, as in `faults[kind](m)`. */
 static bool calls_unknown(const struct script_node *node)
 {
-    if (node->kind != SCRIPT_NODE_CALL) {
+    if (node->kind != SCRIPT_NODE_CALL || script_called_function(node)) {
         return false;
     }
 
@@ -60,7 +60,7 @@ bool script_function_may_inject(lua_State *lua, int index)
     }
 
     const struct script_line_span span = {(uint32_t)record.linedefined, (uint32_t)record.lastlinedefined};
-    script_named_functions_add_innermost(&functions, source, span);
+    script_named_functions_add_callback(&functions, source, span);
     for (uint32_t slot = 0; slot < functions.count; slot++) {
         const struct script_node *function = functions.items[slot].node;
         for (const struct script_node *node = function; node; node = script_node_after(node, function)) {

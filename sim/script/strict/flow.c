@@ -88,8 +88,8 @@ static void follow_argument(struct flow *flow, const struct script_node *value, 
     } else if (is_insertion(call)) {
         follow_variable(flow, value->parent->first, is_count);
     } else if (call->kind == SCRIPT_NODE_CALL) {
-        const struct script_node *function = script_node_origin(call->first);
-        if (function->kind == SCRIPT_NODE_FUNCTION) {
+        const struct script_node *function = script_called_function(call);
+        if (function) {
             follow_targets(flow, value, function->first, is_count);
         }
         follow(flow, call, is_count);

@@ -52,17 +52,24 @@ void script_named_functions_add_span(struct script_named_functions *functions,
     }
 }
 
-void script_named_functions_add_innermost(struct script_named_functions *functions,
-                                          const struct script_source *source, struct script_line_span span)
+static bool is_callback(const struct script_node *function)
+{
+    const struct script_node *call = function->parent->parent;
+    return call && (script_calls_global(call, "at") || script_calls_global(call, "when"));
+}
+
+void script_named_functions_add_callback(struct script_named_functions *functions,
+                                         const struct script_source *source, struct script_line_span span)
 {
     struct script_named_functions all = {.sources = functions->sources};
     script_named_functions_add_span(&all, source, span);
     for (uint32_t slot = 0; slot < all.count; slot++) {
-        bool is_outer =
-            slot + 1 < all.count && script_node_contains(all.items[slot].node, all.items[slot + 1].node);
-        if (!is_outer) {
+        if (is_callback(all.items[slot].node)) {
             add_named_function(functions, source, all.items[slot].node);
         }
+    }
+    if (functions->count == 0) {
+        script_named_functions_add_span(functions, source, span);
     }
 }
 

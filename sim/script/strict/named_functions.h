@@ -32,9 +32,9 @@ bool script_is_function_at(const struct script_node *node, struct script_line_sp
 /* Appends each function of the source that has these lines, unless it is idle. */
 void script_named_functions_add_span(struct script_named_functions *functions,
                                      const struct script_source *source, struct script_line_span span);
-/* The same for a callback, which shares its lines with the functions around it if all is written in one line. */
-void script_named_functions_add_innermost(struct script_named_functions *functions,
-                                          const struct script_source *source, struct script_line_span span);
+/* The same for a callback, as the first item. Of several functions in one line, it is one in a call of `at` or `when`. */
+void script_named_functions_add_callback(struct script_named_functions *functions,
+                                         const struct script_source *source, struct script_line_span span);
 /* Whether the node lies in an idle function inside `function`. */
 bool script_named_functions_skip(const struct script_named_functions *functions,
                                  const struct script_node *node, const struct script_node *function);

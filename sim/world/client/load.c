@@ -178,7 +178,11 @@ static void on_step(void *context, enum sim_outcome outcome, bool is_call)
         sim_latencies_add_success(&load->latencies, waited_ns);
     }
     if (load->options.on_latency) {
-        load->options.on_latency(load->options.context, outcome == SIM_OUTCOME_OK ? waited_ns : timeout_ns);
+        struct sim_load_sample sample = {.latency_ns = waited_ns, .count = 1, .is_timed = !load->world->is_healed};
+        if (outcome != SIM_OUTCOME_OK) {
+            sample.latency_ns = sample.timeout_ns = timeout_ns;
+        }
+        load->options.on_latency(load->options.context, sample);
     }
 
     switch (outcome) {
@@ -459,12 +463,13 @@ uint64_t sim_load_latency(struct sim_load *load, uint32_t quantile_ppm)
     return latency_ns > completed_ns ? latency_ns : completed_ns;
 }
 
-static void report_unsent(void *context, uint64_t latency_ns, uint64_t count)
+static void report_unserved(void *context, uint64_t latency_ns, uint64_t count)
 {
     const struct sim_load *load = context;
-    for (uint64_t i = 0; i < count; i++) {
-        load->options.on_latency(load->options.context, latency_ns);
-    }
+    const struct sim_load_sample sample = {.latency_ns = latency_ns,
+                                           .count = count,
+                                           .timeout_ns = sim_client_timeout(load->world, load->clients[0])};
+    load->options.on_latency(load->options.context, sample);
 }
 
 void sim_loads_report_rest(struct sim_world *world)
@@ -479,10 +484,10 @@ void sim_loads_report_rest(struct sim_world *world)
             uint64_t waited_ns = world->now_ns - call->began_ns;
             if (call->awaits_reply && waited_ns >= OVERDUE_NS) {
                 sim_latencies_add_success(&all, waited_ns);
-                load->options.on_latency(load->options.context, waited_ns);
+                report_unserved(load, waited_ns, 1);
             }
         }
-        sim_latencies_visit_unsent(&all, report_unsent, load);
+        sim_latencies_visit_unsent(&all, report_unserved, load);
         load->options.on_latency = NULL;
     }
 }

@@ -48,6 +48,14 @@ struct sim_load_listener {
 /* Adds the time. */
 void sim_load_tell(const struct sim_load_listener *listener, struct sim_world *world, struct sim_load_event event);
 
+/* Requests that have ended, or that a stall has held back. */
+struct sim_load_sample {
+    uint64_t latency_ns; /* For a failed request, its client's timeout. */
+    uint64_t count;
+    uint64_t timeout_ns; /* 0 if the requests were served. */
+    bool is_timed;       /* They have ended just now, before the final healing. */
+};
+
 struct sim_load_options {
     uint32_t clients;
     uint64_t rate_millihertz;     /* In all; 0: closed loop. */
@@ -59,8 +67,7 @@ struct sim_load_options {
     struct sim_client_options client; /* Endpoints. */
     bool is_pinned;                   /* Client i talks to endpoint i mod n only. */
     bool is_raw; /* The latencies of a closed loop leave out the requests that it did not send; see latencies.h. */
-    /* Called for each request that ends, with its client's timeout if it has failed. May be NULL. */
-    void (*on_latency)(void *context, uint64_t latency_ns);
+    void (*on_latency)(void *context, struct sim_load_sample sample); /* May be NULL. */
     void *context;
     struct sim_load_listener listener;
 };

@@ -64,7 +64,7 @@ void sim_exits_list(const struct sim_machine *member)
 }
 
 /* A member that is down learns nothing of its removal, so the others' configuration decides. */
-static bool has_left_cluster(const struct sim_machine *member)
+bool sim_member_has_left(const struct sim_machine *member)
 {
     const struct sim_world *world = member->world;
     if (!sim_member_is_current(world, member->number) ||
@@ -88,7 +88,7 @@ uint64_t sim_exits_members(const struct sim_world *world)
         }
 
         struct ending_fate fate = served_observe_fate(member);
-        if (ending_has_ended_itself(&fate) && !has_left_cluster(member)) {
+        if (ending_has_ended_itself(&fate) && !sim_member_has_left(member)) {
             members |= ending_bit(number);
         }
     }
@@ -122,7 +122,7 @@ static enum ending_refusal rule_on(const struct sim_world *world, uint32_t numbe
 
     struct ending_exit facts = met->facts;
     facts.has_supervisor_restarted = world->target->deployment && world->machines[number]->life != met->life;
-    facts.has_left = has_left_cluster(world->machines[number]);
+    facts.has_left = sim_member_has_left(world->machines[number]);
     return ending_rule_on_exit(facts, served_observe_scenario(world));
 }
 

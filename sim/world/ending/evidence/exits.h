@@ -15,6 +15,8 @@ void sim_exits_explained_by_disk(const struct sim_machine *member);
 /* The process of a core has ended by itself. Lists the exit, as the host of a server does, unless it is a finding. */
 void sim_exits_list(const struct sim_machine *member);
 
+/* Whether a removal or a newer cluster has taken its place. */
+bool sim_member_has_left(const struct sim_machine *member);
 /* The members of the cluster that are down by their own decision. */
 uint64_t sim_exits_members(const struct sim_world *world);
 /* The script has seen that these members are down. Once a wait has met one, only an assertion counts. */
