@@ -2,6 +2,7 @@
 #include "sim/base/environment.h"
 
 #include "core/base/sha256.h"
+#include "sim/base/base64.h"
 #include "sim/base/memory.h"
 #include "sim/base/spelling.h"
 
@@ -90,6 +91,27 @@ void sim_environment_add(const char *name, const char *value)
         add_form(name, value, size);
         value += size;
     }
+}
+
+void sim_environment_add_secret(const char *name, struct base_bytes value)
+{
+    enum { BASE64_COLUMNS = 76 }; /* The program base64 starts a new line there. */
+    char *text = sim_allocate(SIM_BASE64_SIZE(value.size) + 1);
+    if (value.size > 0) {
+        memcpy(text, value.data, value.size);
+    }
+    for (size_t start = 0; start < value.size; start += strlen(text + start) + 1) {
+        sim_environment_add(name, text + start);
+    }
+
+    sim_base64_encode(value, text);
+    size_t digit_count = strcspn(text, "="); /* The padding depends on what follows the value. */
+    text[digit_count] = '\0';
+    sim_environment_add(name, text);
+    for (size_t start = BASE64_COLUMNS; start < digit_count; start += BASE64_COLUMNS) {
+        add_form(name, text + start, digit_count - start < BASE64_COLUMNS ? digit_count - start : BASE64_COLUMNS);
+    }
+    free(text);
 }
 
 bool sim_environment_is_used(void)

@@ -22,6 +22,8 @@ char *sim_setting_pin(const char *setting);
 
 /* Adds a value to the list. Both texts are copied. */
 void sim_environment_add(const char *name, const char *value);
+/* The same for any bytes, together with their base64. */
+void sim_environment_add_secret(const char *name, struct base_bytes value);
 bool sim_environment_is_used(void);
 
 enum sim_hiding {

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/spelling.h"
 
+#include "sim/base/memory.h"
+
 #include <assert.h>
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 enum {
     FORKS_MAX = 12, /* Only a percent sign and a backslash can be read in two ways. */
+    ESCAPED_BYTES_MAX = 12, /* For one byte of a value, inside the outermost escapes. */
     FIRST_SUPPLEMENTARY = 0x10000
 };
 
@@ -143,7 +147,7 @@ static struct sim_spelled match_from(struct base_bytes text, struct base_bytes v
     return done;
 }
 
-struct sim_spelled sim_spelling_match(struct base_bytes text, struct base_bytes value)
+static struct sim_spelled match_once(struct base_bytes text, struct base_bytes value)
 {
     struct sim_spelled spelled = match_from(text, value, (struct sim_spelled){0}, FORKS_MAX);
     bool is_verbatim = text.size >= value.size && memcmp(text.data, value.data, value.size) == 0;
@@ -151,6 +155,75 @@ struct sim_spelled sim_spelling_match(struct base_bytes text, struct base_bytes 
         return (struct sim_spelled){value.size, value.size};
     }
     return spelled;
+}
+
+/* --- escapes of escapes, as in JSON inside a JSON log --- */
+
+/* Reads one byte of a text in which `mark` begins each escape. Returns how many bytes it takes. */
+static size_t decode_byte(struct base_bytes text, uint8_t mark, uint8_t *out)
+{
+    *out = text.data[0];
+    if (text.data[0] != mark || text.size < 2) {
+        return 1;
+    }
+    if (mark == '\\' && ispunct(text.data[1])) {
+        *out = text.data[1];
+        return 2;
+    }
+    if (mark == '%' && text.size >= 3 && isxdigit(text.data[1]) && isxdigit(text.data[2])) {
+        const char digits[] = {(char)text.data[1], (char)text.data[2], '\0'};
+        *out = (uint8_t)strtoul(digits, NULL, 16);
+        return 3;
+    }
+    return 1;
+}
+
+static struct sim_spelled match_layers(struct base_bytes text, struct base_bytes value, int layers_left);
+
+/* Undoes the outer escapes, and matches what is left. */
+static struct sim_spelled match_inside(struct base_bytes text, struct base_bytes value, uint8_t mark,
+                                       int layers_left)
+{
+    size_t capacity = ESCAPED_BYTES_MAX * value.size;
+    uint8_t *inner = sim_allocate(capacity);
+    size_t inner_size = 0;
+    for (size_t at = 0; at < text.size && inner_size < capacity;) {
+        at += decode_byte(after(text, at), mark, &inner[inner_size++]);
+    }
+
+    struct sim_spelled spelled = match_layers((struct base_bytes){inner, inner_size}, value, layers_left);
+    size_t text_size = 0;
+    for (size_t slot = 0; slot < spelled.text_size; slot++) {
+        text_size += decode_byte(after(text, text_size), mark, inner);
+    }
+    free(inner);
+    return (struct sim_spelled){spelled.value_size, text_size};
+}
+
+static struct sim_spelled match_layers(struct base_bytes text, struct base_bytes value, int layers_left)
+{
+    struct sim_spelled spelled = match_once(text, value);
+    if (spelled.value_size == value.size || layers_left == 0) {
+        return spelled;
+    }
+
+    /* Only a byte that encoders escape can have been escaped twice. */
+    bool has_escape = spelled.text_size > spelled.value_size;
+    bool stops_at_escape = spelled.text_size < text.size && sim_spelling_is_escape(text.data[spelled.text_size]) &&
+                           !isalnum(value.data[spelled.value_size]);
+    bool follows_mark = spelled.value_size > 0 && sim_spelling_is_escape(value.data[spelled.value_size - 1]);
+    for (const char *mark = "%\\"; *mark != '\0' && (has_escape || stops_at_escape || follows_mark); mark++) {
+        struct sim_spelled inside = match_inside(text, value, (uint8_t)*mark, layers_left - 1);
+        if (inside.value_size > spelled.value_size) {
+            spelled = inside;
+        }
+    }
+    return spelled;
+}
+
+struct sim_spelled sim_spelling_match(struct base_bytes text, struct base_bytes value)
+{
+    return match_layers(text, value, 2);
 }
 
 bool sim_spelling_is_escape(uint8_t byte)

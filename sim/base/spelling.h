@@ -1,4 +1,4 @@
-/* Finds a value in a text that may write each of its bytes as a URL, JSON or a string literal does. Encoders disagree
+/* Finds a value in a text that may write each of its bytes as a URL, JSON or a string literal does, up to three times over. Encoders disagree
  * about which bytes they escape, so no list of whole forms can be complete. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_BASE_SPELLING_H

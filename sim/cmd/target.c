@@ -377,11 +377,14 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
         }
         return false;
     }
-    if (config.unapplied[0] != '\0') {
-        fprintf(stderr,
-                "faultline %s: warning: %s: a core does not apply %s; only --server etcd applies and "
-                "validates them\n",
-                command, plan->options.server_config, config.unapplied);
+    if (config.hazard[0] != '\0' && !plan->options.cluster[0]) { /* --cluster diagnoses it. */
+        fprintf(stderr, "faultline %s: %s. A core cannot model that; remove the setting, or add --server etcd\n",
+                command, config.hazard);
+        return false;
+    }
+    if (config.unknown[0] != '\0') {
+        fprintf(stderr, "faultline %s: warning: %s: etcd 3.4 to 3.7 does not read %s\n", command,
+                plan->options.server_config, config.unknown);
     }
     if (config.invalid[0] != '\0') {
         fprintf(stderr, "faultline %s: warning: %s: etcd would refuse the value of %s\n", command,

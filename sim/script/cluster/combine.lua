@@ -163,13 +163,13 @@ local function apply(key, value)
   described[outer][inner] = value
 end
 
----A lone configuration that lists one member leaves the size open, so scenarios of three do not apply.
+---kubeadm's first member lists only itself, which leaves the size open. Scenarios of three then do not apply.
 ---@return integer
 local function decide_members()
   local best = decide("members")
   if not best and pages.count > 0 then apply("members", USUAL_MEMBERS) end
   if not best or not math.tointeger(best.value) then return USUAL_MEMBERS end
-  if best.rank ~= DESCRIPTION and not (best.rank == CONFIGURATION and best.value == 1) then
+  if best.rank ~= DESCRIPTION and not (best.rank == CONFIGURATION and best.value == 1 and best.is_partial) then
     apply("members", best.value)
   end
   return best.value

@@ -6,6 +6,7 @@
 -- without a tested remedy gets only the commands that show what the members hold, and etcd's own procedure.
 
 ---@alias faultline.topic "member"|"setting"|"address"|"certificate"|"damage"|"quota"|"corruption"|"split"
+---|"hazard"
 
 ---@class faultline.problem something that is wrong in the real cluster
 ---@field text string
@@ -49,6 +50,7 @@ local TOPICS = {
   },
   corruption = { page = "data_corruption/", breaks_cluster = true },
   split = { page = "recovery/", breaks_cluster = true },
+  hazard = { remedy = "Remove that setting from each member, and restart one at a time.", page = "configuration/" },
 }
 
 local INSPECTION = {
@@ -61,6 +63,7 @@ local AFRESH = "etcd's documentation starts a failed bootstrap afresh only if th
 local HEADLINES = {
   broken = "Your cluster is broken",
   degraded = "Your cluster is degraded, but a majority still serves",
+  unsafe = "A setting endangers your cluster",
   unknown = "A member of your cluster is failing, and the files do not show whether the others serve",
 }
 
@@ -132,14 +135,16 @@ end
 
 -- The problems
 
----@type fun(symptoms: faultline.symptoms): "broken"|"degraded"|"unknown"
+---@type fun(symptoms: faultline.symptoms): "broken"|"degraded"|"unknown"|"unsafe"
 local function find_extent(symptoms)
-  local is_bootstrap = false
+  local is_bootstrap, has_only_hazards = false, true
   for _, problem in ipairs(symptoms.problems) do
     if TOPICS[problem.topic].breaks_cluster then return "broken" end
     is_bootstrap = is_bootstrap or problem.is_bootstrap
+    has_only_hazards = has_only_hazards and problem.topic == "hazard"
   end
 
+  if has_only_hazards then return "unsafe" end
   if symptoms.has_quorum then return "degraded" end
   local has_only_configurations = is_bootstrap and not symptoms.evidence.lines
   if symptoms.has_quorum == false or has_only_configurations then return "broken" end
@@ -162,7 +167,7 @@ end
 
 ---@type fun(symptoms: faultline.symptoms, extent: string): string[]
 local function list_advice(symptoms, extent)
-  local lines, links = joined(INSPECTION), {}
+  local lines, links = joined(extent == "unsafe" and {} or INSPECTION), {}
   for _, problem in ipairs(symptoms.problems) do
     local topic = TOPICS[problem.topic]
     add_once(lines, topic.remedy)

@@ -379,6 +379,9 @@ static bool attempt(const struct script_file *file, uint32_t number, const struc
     script_trial_record(&run);
     if (setup.evidence && out->verdict == SCRIPT_VIOLATED) {
         script_catalogue_identify(setup.evidence, out->finding, NULL);
+        if (script_file_target(file)->hazard) { /* The setting is a likelier cause than a bug with the same symptom. */
+            out->finding->bug.resembles = NULL;
+        }
         check_finding_render(out->finding, &out->violation);
     }
     const struct sim_target *target = script_file_target(file);

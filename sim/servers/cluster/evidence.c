@@ -59,7 +59,8 @@ void cluster_evidence_add_problem(json_t *evidence, bool is_bootstrap, const cha
                                   enum cluster_topic topic)
 {
     static const char *const topics[CLUSTER_TOPIC_COUNT] = {"member", "setting", "address",    "certificate",
-                                                            "damage", "quota",   "corruption", "split"};
+                                                            "damage", "quota",   "corruption", "split",
+                                                            "hazard"};
     cluster_evidence_append(evidence, "problems",
                             json_pack("{s:o, s:s, s:b}", "text", printable(text), "topic", topics[topic],
                                       "is_bootstrap", is_bootstrap));
@@ -160,6 +161,16 @@ static void add_kubernetes(json_t *evidence, const struct etcd_file *file, const
     add_deadline(evidence, kubernetes->retry_period, name, "retry_period");
 }
 
+static void add_hazards(json_t *evidence, const struct etcd_file *file, const char *name)
+{
+    char clause[ETCD_HAZARD_TEXT_MAX];
+    for (uint32_t slot = 0; etcd_next_hazard(file, name, &slot, clause);) {
+        char sentence[ETCD_HAZARD_TEXT_MAX + 1];
+        (void)snprintf(sentence, sizeof sentence, "%s.", clause);
+        cluster_evidence_add_problem(evidence, false, sentence, CLUSTER_TOPIC_HAZARD);
+    }
+}
+
 /* --- the whole --- */
 
 static const char *last_part(const char *path)
@@ -205,6 +216,7 @@ static void add_configurations(json_t *evidence, struct etcd_file *const *files,
         add_timeout(evidence, files[i], names[i], "election", i == 0);
         add_size(evidence, files[i], names[i]);
         add_kubernetes(evidence, files[i], names[i]);
+        add_hazards(evidence, files[i], names[i]);
         cluster_founders_add(founders, files[i], names[i], i > 0 ? binary : NULL,
                              evidence); /* --server-config has tried the first. */
     }

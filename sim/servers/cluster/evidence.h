@@ -36,6 +36,7 @@ enum cluster_topic {
     CLUSTER_TOPIC_QUOTA,
     CLUSTER_TOPIC_CORRUPTION,
     CLUSTER_TOPIC_SPLIT,
+    CLUSTER_TOPIC_HAZARD, /* A setting that has done no harm yet. */
     CLUSTER_TOPIC_COUNT
 };
 

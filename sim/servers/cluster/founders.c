@@ -177,6 +177,16 @@ static bool has_remote_member(const struct cluster_urls *list)
     return is_found;
 }
 
+/* Members on one host can reach each other at a wildcard address too. */
+static bool has_other_host(const struct cluster_urls *list)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < list->count; i++) {
+        is_found |= !cluster_host_is_loopback(list->items[i].host) && !cluster_host_is_wildcard(list->items[i].host);
+    }
+    return is_found;
+}
+
 static void find_misspelt_list(const struct etcd_file *file, struct etcd_founder *out)
 {
     static const char *const names[] = {"initial-cluster", "initial-cluster-state", "initial-cluster-token"};
@@ -432,7 +442,7 @@ static bool find_in_list(struct findings *findings, const struct etcd_founder *f
             }
         }
         bool is_unreachable = cluster_host_is_loopback(url->host) || cluster_host_is_wildcard(url->host);
-        if (is_unreachable && has_remote_member(list) && cluster_listed_url(list, url->member) == url &&
+        if (is_unreachable && has_other_host(list) && cluster_listed_url(list, url->member) == url &&
             has_peers(founder)) {
             return find(findings, founder, list->line, INITIAL,
                         "%s is listed as %s, which on each machine means that machine itself", url->member,

@@ -20,6 +20,7 @@ target_sources(faultline_server PRIVATE
     config/document.c
     config/file.c
     config/probe.c
+    config/settings.c
     config/unit.c
     config/yaml.c
     discovery.c

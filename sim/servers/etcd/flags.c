@@ -255,7 +255,7 @@ static bool is_in_range(const struct option *option, double value)
 
 static json_t *to_json(const struct option *option, uint64_t value)
 {
-    if (option->type == FLAG_BOOL) {
+    if (option->type == FLAG_BOOL || option->type == FLAG_NEGATED) {
         return json_boolean(value);
     }
     bool is_time = option->type == FLAG_MS || option->type == FLAG_DURATION;
@@ -265,8 +265,8 @@ static json_t *to_json(const struct option *option, uint64_t value)
 /* Returns NULL if the option cannot take the value. */
 static json_t *read_value(const struct option *option, const char *text)
 {
-    if (option->type == FLAG_BOOL) {
-        return to_json(option, strspn(text, "1tT") > 0);
+    if (option->type == FLAG_BOOL || option->type == FLAG_NEGATED) {
+        return to_json(option, (strspn(text, "1tT") > 0) == (option->type == FLAG_BOOL));
     }
     double value = 0;
     if (option->type == FLAG_DURATION) {
@@ -287,7 +287,8 @@ bool etcd_is_malformed_flag(const char *flag, const char *text)
         if (strcmp(options[i].flag, flag) == 0) {
             char *end = NULL;
             bool is_positive = strtoll(text, &end, 0) > 0;
-            bool takes_number = options[i].type != FLAG_BOOL && options[i].type != FLAG_DURATION;
+            bool takes_number = options[i].type != FLAG_BOOL && options[i].type != FLAG_NEGATED &&
+                                options[i].type != FLAG_DURATION;
             return takes_number && (*end != '\0' || (options[i].type == FLAG_MS && !is_positive));
         }
     }

@@ -290,10 +290,21 @@ bool diagnosis_has_failed(const struct diagnosis *diagnosis, struct diagnosis_qu
                                       sim_world_now(diagnosis->world));
 }
 
+/* Such a setting is the first suspect in any failure, so it comes before what the failure itself shows. */
+static void explain_hazard(struct diagnosis_inquiry *inquiry)
+{
+    const char *hazard = sim_world_options(inquiry->journal->world)->target->hazard;
+    if (hazard) {
+        (void)diagnosis_add(inquiry, 0, (struct diagnosis_reason){.kind = DIAGNOSIS_SETTING, .number = DIAGNOSIS_HAZARD},
+                            hazard);
+    }
+}
+
 void diagnosis_ask(const struct diagnosis *diagnosis, struct diagnosis_question question,
                    struct diagnosis_chain *chain)
 {
     struct diagnosis_inquiry inquiry = inquiry_of(diagnosis, chain);
+    explain_hazard(&inquiry);
     uint32_t first = chain->count;
     uint32_t subject = (uint32_t)question.subject;
     uint64_t time_ns = question.time_ns;
@@ -468,6 +479,7 @@ void diagnosis_ask_about_finding(const struct diagnosis *diagnosis, const struct
         return;
     }
 
+    explain_hazard(&inquiry);
     if (checker == CHECK_ASSERTION || checker == CHECK_SURVIVAL) {
         if (member != 0 && diagnosis_state_at(diagnosis, member, finding->time_ns)->last_words) {
             (void)diagnosis_explain_stuck(&inquiry, 0, member, finding->time_ns);

@@ -144,7 +144,8 @@ enum diagnosis_setting {
     DIAGNOSIS_NO_FENCING,
     DIAGNOSIS_SOCKET_BUFFER,
     DIAGNOSIS_SYNC_TIME,
-    DIAGNOSIS_STRICT_RECONFIG
+    DIAGNOSIS_STRICT_RECONFIG,
+    DIAGNOSIS_HAZARD /* `quote` has the sentence. */
 };
 
 struct diagnosis_reason {

@@ -172,6 +172,7 @@ static const char *const setting_sentences[] = {
     [DIAGNOSIS_SYNC_TIME] = "the setting disk lets a sync take up to {other span}",
     [DIAGNOSIS_STRICT_RECONFIG] = ("the setting strict_reconfig is on, so even a cluster with a quorum "
                                    "refuses a change that could endanger it"),
+    [DIAGNOSIS_HAZARD] = "{quote}",
     [DIAGNOSIS_SOCKET_BUFFER] = "each socket buffers only {bytes}",
 };
 

@@ -172,6 +172,7 @@ struct sim_target {
     const char *cluster_defaults;
     const struct sim_hooks *hooks; /* NULL unless a Lua driver runs the server: see hooks.h. */
     bool is_single_run; /* No campaign follows, so the run itself checks the bounds on its metrics. */
+    const char *hazard;          /* NULL, or a sentence on a setting of that file that endangers the cluster. */
     uint32_t configured_members; /* How many the file of --server-config lists; 0 if none. */
     /* With SIM_CAN_NATIVE: waits for the real time of the next event, and may add earlier ones meanwhile. */
     void (*await_step)(struct sim_world *world);

@@ -1,5 +1,7 @@
 /* A service's volumes, binds, tmpfs folders, configs and secrets. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/environment.h"
+#include "sim/base/memory.h"
 #include "sim/servers/deployment/compose/inside.h"
 
 #include <stdlib.h>
@@ -240,6 +242,21 @@ static const char *read_content(struct compose_reader *reader, const struct yaml
     return text;
 }
 
+/* Docker limits a secret to 500 KiB. */
+static void hide_file(const char *name, const char *path)
+{
+    enum { SECRET_BYTES_MAX = 500 << 10 };
+    FILE *file = fopen(path, "rbe");
+    if (!file) {
+        return;
+    }
+
+    uint8_t *bytes = sim_allocate(SECRET_BYTES_MAX);
+    sim_environment_add_secret(name, (struct base_bytes){bytes, fread(bytes, 1, SECRET_BYTES_MAX, file)});
+    free(bytes);
+    (void)fclose(file);
+}
+
 /* A config or secret from a file is a read-only bind, whose owner and mode Docker does not change. */
 static void add_file(const struct compose_service *service, const char *section, const char *folder)
 {
@@ -250,6 +267,7 @@ static void add_file(const struct compose_service *service, const char *section,
                               compose_short_or_long(reader, node, "configs or secrets", "source"),
                               node->line);
     compose_check_keys(reader, declared->value, declared->key, "file");
+    bool is_secret = strcmp(section, "secrets") == 0;
     const struct yaml_node *file = yaml_get(declared->value, "file");
     const char *target = compose_text_at(reader, node, "target");
     struct mount mount = {.type = "bind",
@@ -261,6 +279,9 @@ static void add_file(const struct compose_service *service, const char *section,
     }
     if (!file) {
         json_t *text = compose_string(reader, node->line, read_content(reader, declared));
+        if (is_secret) {
+            sim_environment_add_secret(declared->key, base_bytes_of(json_string_value(text)));
+        }
         json_t *content = json_pack("{s:s, s:O, s:i, s:i, s:i}", "target", clean_target(reader, &mount),
                                     "text", text, "mode", 0444, "uid", 0, "gid", 0);
         (void)json_array_append_new(json_object_get(service->out, "contents"), content);
@@ -270,6 +291,9 @@ static void add_file(const struct compose_service *service, const char *section,
     mount.source = compose_host_path(reader, file->line, compose_text(reader, file, "file"));
     if (access(mount.source, R_OK) != 0) {
         compose_fail(reader, declared->line, "%.100s: expected a file that exists", declared->key);
+    }
+    if (is_secret) {
+        hide_file(declared->key, mount.source);
     }
     add(reader, json_object_get(service->out, "mounts"), &mount);
 }

@@ -192,6 +192,7 @@ json_t *compose_run(const struct compose_options *options,
     reader->path = options->path;
     reader->values = json_array();
     reader->dotenv_inputs = compose_own(reader, json_object());
+    reader->file_variables = compose_own(reader, json_array());
     reader->refusals = compose_own(reader, json_object());
     reader->notes = compose_own(reader, json_object());
     reader->addresses = compose_own(reader, json_object());

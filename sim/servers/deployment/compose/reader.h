@@ -44,6 +44,7 @@ struct compose_reader {
     json_t *dotenv;         /* Of the source whose value was read last; NULL while the main .env is read. */
     json_t *dotenv_inputs;  /* For each name in the main .env, the outside variables that its value uses. */
     json_t *pending_inputs; /* Those of the line of that file that is being read, or NULL. */
+    json_t *file_variables; /* [name, value] for each line of an environment file. */
 
     json_t *values;        /* Holds every JSON value until the end. */
     struct yaml_tree tree; /* Holds all other memory. */

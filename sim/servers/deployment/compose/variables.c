@@ -94,6 +94,14 @@ void compose_hide_inherited(const struct compose_reader *reader, const json_t *s
             sim_environment_add(name, value);
         }
     }
+
+    for (size_t i = 0; i < json_array_size(reader->file_variables); i++) {
+        const json_t *pair = json_array_get(reader->file_variables, i);
+        const char *value = json_string_value(json_array_get(pair, 1));
+        if (!is_in_service_name(services, value)) {
+            sim_environment_add(json_string_value(json_array_get(pair, 0)), value);
+        }
+    }
 }
 
 /* --- interpolation --- */
@@ -294,6 +302,16 @@ static const char *read_plain(struct compose_reader *reader, const char **at)
     return text;
 }
 
+static void set_from_file(struct compose_reader *reader, uint32_t line, const char *name, const char *value,
+                          json_t *into)
+{
+    json_t *text = compose_string(reader, line, value);
+    (void)json_object_set(into, name, text);
+    if (!json_equal(json_object_get(reader->explicit_variables, name), text)) {
+        (void)json_array_append_new(reader->file_variables, json_pack("[o, O]", json_string_nocheck(name), text));
+    }
+}
+
 /* `text` is NULL for a name without a value, which passes on the variable of that name if it is set. */
 static void define(struct compose_reader *reader, uint32_t line, const char *name, const char *text,
                    json_t *into)
@@ -308,7 +326,7 @@ static void define(struct compose_reader *reader, uint32_t line, const char *nam
         reader->pending_inputs = NULL;
     }
     if (value) {
-        (void)json_object_set(into, name, compose_string(reader, line, value));
+        set_from_file(reader, line, name, value, into);
     }
 }
 
@@ -382,7 +400,7 @@ bool compose_read_raw_variables(struct compose_reader *reader, const char *path,
             value = compose_variable(reader, name);
         }
         if (value) {
-            (void)json_object_set(into, name, compose_string(reader, 0, value));
+            set_from_file(reader, 0, name, value, into);
         }
     }
     return true;

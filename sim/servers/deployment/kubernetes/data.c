@@ -8,7 +8,6 @@
 #include "sim/base/base64.h"
 #include "sim/base/environment.h"
 
-enum { BASE64_COLUMNS = 76 }; /* The program base64 starts a new line there. */
 
 /* Returns NULL if the text is no base64. */
 static json_t *decode(struct compose_reader *reader, const char *text)
@@ -21,15 +20,6 @@ static json_t *decode(struct compose_reader *reader, const char *text)
     return compose_own(reader, json_stringn_nocheck(bytes, size));
 }
 
-/* Without padding, which depends on what follows the value. */
-static const char *encode(struct compose_reader *reader, const char *bytes, size_t size)
-{
-    char *text = compose_allocate(reader, SIM_BASE64_SIZE(size) + 1);
-    sim_base64_encode((struct base_bytes){(const uint8_t *)bytes, size}, text);
-    text[strcspn(text, "=")] = '\0';
-    return text;
-}
-
 static void hide(const struct kubernetes_pod *pod, const struct kubernetes_object *secret)
 {
     struct compose_reader *reader = pod->manifest->reader;
@@ -38,17 +28,8 @@ static void hide(const struct kubernetes_pod *pod, const struct kubernetes_objec
         const char *bytes = json_string_value(json_object_iter_value(at));
         size_t size = json_string_length(json_object_iter_value(at));
         /* A user called "etcd" is no secret, and hiding it would hide the pods' names. */
-        if (strlen(bytes) == size && strstr(pod->name, bytes)) {
-            continue;
-        }
-        for (size_t start = 0; start < size; start += strlen(bytes + start) + 1) {
-            sim_environment_add(name, bytes + start);
-        }
-        const char *encoded = encode(reader, bytes, size);
-        size_t digit_count = strlen(encoded);
-        sim_environment_add(name, encoded);
-        for (size_t start = BASE64_COLUMNS; start < digit_count; start += BASE64_COLUMNS) {
-            sim_environment_add(name, compose_format(reader, "%.*s", BASE64_COLUMNS, encoded + start));
+        if (strlen(bytes) != size || !strstr(pod->name, bytes)) {
+            sim_environment_add_secret(name, (struct base_bytes){(const uint8_t *)bytes, size});
         }
     }
 }

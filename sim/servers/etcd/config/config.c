@@ -18,9 +18,9 @@
 #include "sim/servers/etcd/config/document.h"
 #include "sim/servers/etcd/config/file.h"
 #include "sim/servers/etcd/config/probe.h"
+#include "sim/servers/etcd/config/settings.h"
 #include "sim/servers/etcd/etcd.h"
 #include "sim/servers/server/host/identity.h"
-#include "sim/world/option_support.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -36,22 +36,8 @@ struct etcd_config {
     enum fate fates[ETCD_SETTINGS_MAX];
     json_t *options;
     char *options_text;
+    char hazard[ETCD_HAZARD_TEXT_MAX];
 };
-
-/* clang-format off */
-static const char *const replaced[] = {
-    "name", "data-dir", "wal-dir", "listen-peer-urls", "listen-client-urls", "listen-client-http-urls",
-    "listen-metrics-urls", "advertise-client-urls", "initial-advertise-peer-urls", "initial-cluster",
-    "initial-cluster-state", "initial-cluster-token", "discovery", "discovery-*", "proxy", "proxy-*",
-    "host-whitelist", "cipher-suites", "tls-min-version", "tls-max-version", "self-signed-cert-validity",
-    "auth-token", "auth-token-ttl", "bcrypt-cost", "logger", "debug", "log-level", "log-format", "log-output",
-    "log-outputs", "log-package-levels", "enable-log-rotation", "log-rotation-config-json",
-    "*distributed-tracing*", NULL};
-/* Also with the prefix "peer-". */
-static const char *const replaced_for_tls[] = {
-    "cert-file", "key-file", "client-cert-file", "client-key-file", "trusted-ca-file", "client-cert-auth",
-    "auto-tls", "crl-file", "client-crl-file", "*allowed-cn", "*allowed-hostname", NULL};
-/* clang-format on */
 
 static bool check_is_member(struct etcd_file *file)
 {
@@ -89,13 +75,18 @@ static bool refuse_unused(struct etcd_file *file, const char *reader)
 
 static bool is_for_tls(const char *name)
 {
-    size_t prefix_size = strncmp(name, "peer-", strlen("peer-")) == 0 ? strlen("peer-") : 0;
-    return etcd_name_matches(name + prefix_size, replaced_for_tls);
+    return etcd_meaning_of(name) == ETCD_FOR_TLS;
 }
 
 static bool is_replaced(const struct etcd_setting *setting)
 {
-    return etcd_name_matches(setting->name, replaced) || is_for_tls(setting->name);
+    return etcd_meaning_of(setting->name) == ETCD_REPLACED || is_for_tls(setting->name);
+}
+
+/* The addresses of such a file are known only on its own host. */
+static bool is_incomplete(const struct etcd_file *file, const struct etcd_setting *setting)
+{
+    return (file->distribution || file->has_late_variable) && is_replaced(setting);
 }
 
 /* Each question about a key starts etcd, so those that would be replaced anyway are not asked. */
@@ -128,24 +119,39 @@ static enum fate decide(const struct server_binary *binary, struct etcd_setting 
     return etcd_option_from_flag(binary, setting->name, setting->value, options) ? OPTION : FLAG;
 }
 
+static bool has_gate(const struct etcd_file *file, const char *flag)
+{
+    char gate[ETCD_NAME_MAX];
+    (void)snprintf(gate, sizeof gate, "%s=true", etcd_gate_of(flag));
+    return strstr(etcd_file_find(file, "feature-gates")->value, gate) != NULL;
+}
+
+static void add_gates(const struct etcd_file *file, json_t *options)
+{
+    if (has_gate(file, "initial-corrupt-check")) {
+        (void)json_object_set(options, "initial_corrupt_check", json_true());
+    }
+    if (has_gate(file, "enable-lease-checkpoint")) {
+        (void)json_object_set(options, "lease_checkpoint", json_true());
+    }
+}
+
 static void decide_all(struct etcd_config *config, const struct server_binary *binary)
 {
     static const struct {
         const char *flag;
         const char *part;
         const char *option;
-    } switches[] = {{"listen-client-urls", "https://", "client_tls"},
-                    {"listen-peer-urls", "https://", "peer_tls"},
-                    {"feature-gates", "InitialCorruptCheck=true", "initial_corrupt_check"},
-                    {"feature-gates", "LeaseCheckpoint=true", "lease_checkpoint"}};
+    } switches[] = {{"listen-client-urls", "https://", "client_tls"}, {"listen-peer-urls", "https://", "peer_tls"}};
     /* A file that is silent about elections means etcd's defaults, not Faultline's or a fuzzer's. */
     config->options = json_pack("{s:f, s:f, s:b}", "heartbeat", 0.1, "election", 1.0, "pre_vote",
                                 etcd_version(binary) >= ETCD_VERSION(3, 5, 0));
     for (uint32_t i = 0; i < config->file.count; i++) {
         struct etcd_setting *setting = &config->file.settings[i];
         config->fates[i] = decide(binary, setting, config->options);
-        setting->is_incomplete = config->file.distribution && config->fates[i] == REPLACED;
+        setting->is_incomplete = config->fates[i] == REPLACED && is_incomplete(&config->file, setting);
     }
+    add_gates(&config->file, config->options);
     if (config->file.distribution) { /* They all use mutual TLS. */
         (void)json_object_set(config->options, "client_tls", json_true());
         (void)json_object_set(config->options, "peer_tls", json_true());
@@ -161,7 +167,7 @@ bool etcd_config_try(const struct server_binary *binary, struct etcd_file *file)
 {
     for (struct etcd_setting *setting = file->settings; setting < file->settings + file->count; setting++) {
         setting->is_ignored = is_ignored(binary, setting);
-        setting->is_incomplete = file->distribution && is_replaced(setting);
+        setting->is_incomplete = is_incomplete(file, setting);
     }
     return etcd_probe_start(binary, file);
 }
@@ -282,6 +288,9 @@ bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
     }
     server->target.configured_members =
         etcd_count_listed(etcd_file_find(&config->file, "initial-cluster")->value);
+    if (etcd_next_hazard(&config->file, server->options.config, &(uint32_t){0}, config->hazard)) {
+        server->target.hazard = config->hazard;
+    }
     remove_replaced(&config->file);
     config->options_text = json_dumps(config->options, JSON_SORT_KEYS);
     server->target.cluster_defaults = config->options_text;
@@ -309,36 +318,57 @@ static void list_setting(char *list, size_t size, const struct etcd_setting *set
     }
 }
 
-/* Returns whether there was such an option. */
-static bool drop_ignored_by_core(json_t *options)
+static const char *value_in_any_version(const struct etcd_file *file, const char *name)
 {
-    bool has_dropped = false;
-    for (const struct sim_option *option = sim_option_table; option->name; option++) {
-        if (option->on[SIM_ON_BUILTIN] != SIM_OPTION_TAKES) {
-            has_dropped |= json_object_del(options, option->name) == 0;
-        }
+    char experimental[ETCD_NAME_MAX];
+    (void)snprintf(experimental, sizeof experimental, "experimental-%s", name);
+    const char *value = etcd_file_find(file, name)->value;
+    return value[0] != '\0' ? value : etcd_file_find(file, experimental)->value;
+}
+
+/* A retention without a unit is in hours, or in revisions. */
+static void add_compaction(const struct etcd_file *file, json_t *options)
+{
+    const char *retention = etcd_file_find(file, "auto-compaction-retention")->value;
+    char *end = NULL;
+    long long number = strtoll(retention, &end, 10);
+    double period_s = *end == '\0' ? (double)number * 3600 : etcd_read_duration_ns(retention) / 1e9;
+    bool is_by_revision = strcmp(etcd_file_find(file, "auto-compaction-mode")->value, "revision") == 0;
+    if (is_by_revision && number > 0) {
+        (void)json_object_set_new(options, "compact_revisions", json_integer(number));
+    } else if (period_s > 0) {
+        (void)json_object_set_new(options, "compact_period", json_real(period_s));
     }
-    return has_dropped;
+}
+
+static void add_hash_check(const struct etcd_file *file, json_t *options)
+{
+    static const char flag[] = "compact-hash-check-enabled";
+    double period_s = etcd_read_duration_ns(value_in_any_version(file, "compact-hash-check-time")) / 1e9;
+    if (has_gate(file, flag) || strspn(value_in_any_version(file, flag), "1tT") > 0) {
+        (void)json_object_set_new(options, "compact_hash_check", json_real(period_s > 0 ? period_s : 60));
+    }
 }
 
 /* Returns whether the setting is known to be one of etcd's. */
 static bool take_for_core(const struct etcd_setting *setting, json_t *options, struct etcd_core_config *out)
 {
     static const struct server_binary any_version;
+    const enum etcd_meaning meaning = etcd_meaning_of(setting->name);
     if (setting->is_foreign || setting->value[0] == '\0' || is_replaced(setting)) {
         return is_replaced(setting);
     }
-    if (!setting->is_ignored && etcd_is_malformed_flag(setting->name, setting->value)) {
-        list_setting(out->invalid, sizeof out->invalid, setting);
-        return true;
+    if (meaning == ETCD_UNKNOWN || setting->is_ignored) {
+        list_setting(out->unknown, sizeof out->unknown, setting);
+        return false;
     }
 
-    bool is_option =
-        !setting->is_ignored && etcd_option_from_flag(&any_version, setting->name, setting->value, options);
-    if (!is_option || drop_ignored_by_core(options)) {
-        list_setting(out->unapplied, sizeof out->unapplied, setting);
+    if (etcd_is_malformed_flag(setting->name, setting->value)) {
+        list_setting(out->invalid, sizeof out->invalid, setting);
+    } else if (meaning == ETCD_MODELLED) {
+        (void)etcd_option_from_flag(&any_version, setting->name, setting->value, options);
     }
-    return is_option;
+    return true;
 }
 
 static bool configure_core(struct etcd_file *file, struct etcd_core_config *out)
@@ -350,9 +380,15 @@ static bool configure_core(struct etcd_file *file, struct etcd_core_config *out)
     for (uint32_t i = 0; i < file->count; i++) {
         is_etcds |= take_for_core(&file->settings[i], options, out);
     }
+    add_gates(file, options);
+    add_compaction(file, options);
+    add_hash_check(file, options);
+    if (!etcd_next_hazard(file, file->path, &(uint32_t){0}, out->hazard)) {
+        out->hazard[0] = '\0';
+    }
     (void)json_dumpb(options, out->options, sizeof out->options - 1, JSON_SORT_KEYS);
     json_decref(options);
-    return is_etcds || refuse_unused(file, "a core applies (--server etcd applies more)");
+    return is_etcds || refuse_unused(file, "etcd 3.4 to 3.7 reads");
 }
 
 bool etcd_configure_core(const char *path, struct etcd_core_config *out, char error[SERVER_ERROR_MAX])

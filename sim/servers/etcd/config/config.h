@@ -3,6 +3,7 @@
 #ifndef SIM_SERVERS_ETCD_CONFIG_CONFIG_H
 #define SIM_SERVERS_ETCD_CONFIG_CONFIG_H
 
+#include "sim/servers/etcd/config/settings.h"
 #include "sim/servers/server/state.h"
 
 #include <jansson.h>
@@ -48,8 +49,9 @@ const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, co
 struct etcd_core_config {
     char options[2048]; /* For sim_target.cluster_defaults. */
     uint32_t members;
-    char unapplied[1024]; /* Lists of settings with their lines; either may be empty. */
+    char unknown[1024]; /* Lists of settings with their lines; either may be empty. */
     char invalid[1024];
+    char hazard[ETCD_HAZARD_TEXT_MAX]; /* The first, or "". */
 };
 
 bool etcd_configure_core(const char *path, struct etcd_core_config *out, char error[SERVER_ERROR_MAX]);

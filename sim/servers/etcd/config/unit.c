@@ -28,6 +28,7 @@ struct unit {
     json_t *environment_files;
     json_t *commands;
     json_t *variables; /* Such items by name. */
+    bool has_preparation; /* An ExecStartPre may set further variables. */
 };
 
 static json_t *new_item(const char *text, uint32_t line)
@@ -109,6 +110,7 @@ static bool assign(struct unit *unit, uint32_t line, char *text)
     } else if (strcmp(text, "ExecStart") == 0) {
         list = unit->commands;
     } else {
+        unit->has_preparation |= strcmp(text, "ExecStartPre") == 0;
         return etcd_file_add_foreign(unit->file, line, text);
     }
     char *expanded = sim_allocate(TEXT_BYTES);
@@ -223,9 +225,12 @@ static bool expand_word(struct unit *unit, uint32_t line, const char *word, stru
         const char *end = sign[1] == '{' ? strchr(sign, '}') : NULL;
         append(out, word, (size_t)(sign - word) + (end ? 0 : 1));
         if (end) {
-            const char *value =
-                text_of(json_object_getn(unit->variables, sign + 2, (size_t)(end - sign) - 2));
-            append(out, value, strlen(value));
+            const json_t *variable = json_object_getn(unit->variables, sign + 2, (size_t)(end - sign) - 2);
+            append(out, text_of(variable), strlen(text_of(variable)));
+            if (!variable && unit->has_preparation) {
+                unit->file->has_late_variable = true;
+                append(out, sign, (size_t)(end - sign) + 1);
+            }
         }
         word = end ? end + 1 : sign + 1 + (sign[1] == '$');
     }
@@ -356,7 +361,7 @@ bool etcd_file_parse_unit(struct etcd_file *file, const char *text)
         return etcd_file_fail(file, 1, "%.200s may change this unit; pass the output of systemctl cat",
                               drop_ins);
     }
-    struct unit unit = {file, json_array(), json_array(), json_array(), json_object()};
+    struct unit unit = {file, json_array(), json_array(), json_array(), json_object(), false};
     bool is_good = read_assignments(&unit, text) && apply(&unit);
     json_decref(unit.environment);
     json_decref(unit.environment_files);
