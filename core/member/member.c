@@ -589,6 +589,11 @@ void member_get_report(const struct member *member, struct raft_status_report *o
     }
 }
 
+bool member_is_published(const struct member *member)
+{
+    return member->is_published;
+}
+
 const struct raft_conf_state *member_configuration(const struct member *member)
 {
     if (member->config.engine) {

@@ -153,6 +153,8 @@ raft_index member_applied(const struct member *member);
 uint64_t member_store_bytes(const struct member *member);
 /* The configuration in force; NULL while there is none. Borrowed until the next call. */
 const struct raft_conf_state *member_configuration(const struct member *member);
+/* Whether the member has announced its name through the log, after which it serves clients. */
+bool member_is_published(const struct member *member);
 /* Who belongs to the cluster, as this member tells its peers. Borrowed until the next call. */
 const struct wire_member *member_list(const struct member *member, uint32_t *count);
 /* Hash of store and leases at the applied index. */

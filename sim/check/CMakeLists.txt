@@ -23,6 +23,7 @@ target_sources(faultline_sim PRIVATE
     client/permissions.c
     client/recheck.c
     client/refusals.c
+    client/register_backups.c
     client/register_findings.c
     client/registers.c
     client/replicas.c

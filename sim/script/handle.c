@@ -195,6 +195,14 @@ static int call_cancel(lua_State *lua)
     }
 
     script_line_log_act(run->lines);
+    if (task->wait.is_waiting && task->wait.lock != 0) {
+        sim_client_lock_abandon(run->world, task->wait.machine, task->wait.lock);
+        task->wait.lock = 0;
+    }
+    if (task->cleanup != 0) {
+        (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, task->cleanup);
+        (void)script_run_spawn(lua, run, 0);
+    }
     script_task_cancel(run, task);
     if (task->thread == lua && lua_isyieldable(lua)) {
         run->state->has_waited = true;

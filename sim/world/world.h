@@ -352,6 +352,8 @@ void sim_client_disconnect(struct sim_world *world, sim_machine_number client);
 typedef void (*sim_lock_done)(void *context, enum base_status status, int64_t revision, bool is_unknown);
 uint64_t sim_client_lock(struct sim_world *world, sim_machine_number client, struct base_bytes name,
                          int64_t lease, uint64_t within_ns, sim_lock_done done, void *context);
+/* Its callback is not called, and its key stays. */
+void sim_client_lock_abandon(struct sim_world *world, sim_machine_number client, uint64_t lock);
 
 /* --- the end of a run --- */
 

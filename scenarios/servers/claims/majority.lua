@@ -189,8 +189,6 @@ scenario "a backup taken under load restores" {
   needs = { "registers", "backup" },
   seeds = common.SEEDS,
   cluster = common.cluster(),
-  -- The writes that follow the backup are lost. The checkers of servers allow exactly that, but those of cores do not.
-  checks = not offers("processes") and { durability = false } or nil,
   run = function(c)
     common.settle(c)
     common.put(c:client { endpoints = common.all(c) }, "k", "v")

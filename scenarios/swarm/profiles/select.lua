@@ -50,9 +50,7 @@ local all = {
   },
   bootstrap = bootstrap,
   -- The writes after the backup, or after the survivor's commit index, are lost. The episode `recovery` loses none.
-  disaster_recovery = {
-    members = disaster.members, suits = disaster.suits, run = disaster.run, checks = { durability = false },
-  },
+  disaster_recovery = { members = disaster.members, suits = disaster.suits, run = disaster.run },
   maintenance = maintenance,
 }
 

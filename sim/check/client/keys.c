@@ -66,6 +66,7 @@ void check_seen_keys_release(struct check_clients *clients)
         free(key->histories.at);
         free(key->intents.list.at);
         free(key->copies.at);
+        free(key->plain.backed_up.digests.at);
         free(key->service_call);
         free(key);
     }

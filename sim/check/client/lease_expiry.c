@@ -12,6 +12,7 @@
 
 /* Of the replies within this time, only the first is kept. */
 #define SERVICE_INTERVAL_NS (CHECK_SECOND_NS / 4)
+#define ETCD_EXPIRY_INTERVAL_NS (CHECK_SECOND_NS / 2)
 #define RETIREMENT_INTERVAL_NS (10 * CHECK_SECOND_NS)
 /* The final reads repeat for a lease whose TTL ends this soon. It may have no key, or be outside the sample. */
 #define FINAL_AWAITED_NS (10 * CHECK_SECOND_NS)
@@ -155,7 +156,11 @@ uint64_t check_lease_longest_ttl_ns(const struct check_clients *clients, const s
 uint64_t check_lease_lifetime_ns(const struct check_clients *clients, const struct seen_lease *lease)
 {
     uint64_t grace_ns = clients->lease_host.grace_ns;
-    if (grace_ns == 0) {
+    if (clients->lease_host.has_etcds_timers) {
+        /* etcd looks for expired leases every 500 ms, and may have just missed a round while it revoked others. A leader
+         * that needs an election timeout to commit the revocation, and another to apply it, would not stay in office. */
+        grace_ns = 2 * ETCD_EXPIRY_INTERVAL_NS + 2 * clients->check->extremes.election_ns;
+    } else if (grace_ns == 0) {
         grace_ns = CHECK_GRACE_NS;
     }
     return check_lease_longest_ttl_ns(clients, lease) + clients->check->extremes.election_ns + grace_ns;

@@ -22,7 +22,7 @@ uint32_t check_observed_client(struct check *check, const char *name)
     return CHECK_FIRST_OBSERVED_CLIENT + slot;
 }
 
-static const struct seen_proxy *find_proxy(const struct check_clients *clients, uint32_t client,
+static struct seen_proxy *find_proxy(const struct check_clients *clients, uint32_t client,
                                            uint32_t member)
 {
     for (uint32_t slot = 0; slot < clients->proxies.count; slot++) {
@@ -39,31 +39,46 @@ uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, 
     return proxy ? proxy->port : 0;
 }
 
-const char *check_proxy_host(const struct check_clients *clients, uint32_t client, uint32_t member)
-{
-    const struct seen_proxy *proxy = find_proxy(clients, client, member);
-    return proxy ? proxy->host : NULL;
-}
-
 uint64_t check_proxy_members(const struct check_clients *clients, uint32_t client, uint32_t member)
 {
-    const char *host = check_proxy_host(clients, client, member);
-    for (uint32_t slot = 0; host && slot < clients->observed.count; slot++) {
-        if (strcmp(clients->observed.at[slot].name, host) == 0) {
+    const struct seen_proxy *proxy = find_proxy(clients, client, member);
+    for (uint32_t slot = 0; proxy && slot < clients->observed.count; slot++) {
+        if (strcmp(clients->observed.at[slot].name, proxy->program) == 0) {
             return clients->observed.at[slot].members;
         }
     }
     return 0;
 }
 
-void check_client_proxy(struct check *check, uint32_t client, uint32_t member, const char *host,
-                        uint16_t port)
+void check_client_proxy(struct check *check, uint32_t client, uint32_t member, struct check_proxy_place place)
 {
-    if (check->clients && !find_proxy(check->clients, client, member)) {
-        struct seen_proxy *proxy = CHECK_PUSH(check->clients->proxies);
-        *proxy = (struct seen_proxy){.client = client, .member = member, .port = port};
-        (void)snprintf(proxy->host, sizeof proxy->host, "%s", host);
+    if (!check->clients) {
+        return;
     }
+
+    struct seen_proxy *proxy = find_proxy(check->clients, client, member);
+    if (!proxy) {
+        proxy = CHECK_PUSH(check->clients->proxies);
+    }
+    *proxy = (struct seen_proxy){.client = client, .member = member, .port = place.port};
+    (void)snprintf(proxy->host, sizeof proxy->host, "%s", place.host);
+    (void)snprintf(proxy->program, sizeof proxy->program, "%s", place.program);
+}
+
+bool check_passes_through(const struct check_clients *clients, uint32_t client, uint32_t member,
+                          const char *program)
+{
+    const struct seen_proxy *proxy = find_proxy(clients, client, member);
+    return proxy && strcmp(proxy->program, program) == 0;
+}
+
+enum check_proxy_state check_proxy_state_of(const struct check *check, uint32_t client, uint32_t member)
+{
+    const struct seen_proxy *proxy = check->clients ? find_proxy(check->clients, client, member) : NULL;
+    if (!proxy) {
+        return CHECK_NO_PROXY;
+    }
+    return proxy->has_ended ? CHECK_PROXY_ENDED : CHECK_PROXY_RUNS;
 }
 
 const char *check_text_client(struct check_clients *clients, uint32_t client)

@@ -19,10 +19,17 @@ struct check_range_filter {
 
 /* Returns a number for check_client_sent. Messages call the client `name`, such as "a1". */
 uint32_t check_observed_client(struct check *check, const char *name);
+struct check_proxy_place {
+    const char *host;    /* Its machine. */
+    const char *program; /* The name of its application or tool. */
+    uint16_t port;
+};
+
 /* The client's endpoint for `member` is another process, on this port of the member's machine. That process
  * is a client too, so the writes that it forwards are known from its own requests. */
-void check_client_proxy(struct check *check, uint32_t client, uint32_t member, const char *host,
-                        uint16_t port);
+void check_client_proxy(struct check *check, uint32_t client, uint32_t member, struct check_proxy_place place);
+enum check_proxy_state { CHECK_NO_PROXY, CHECK_PROXY_RUNS, CHECK_PROXY_ENDED };
+enum check_proxy_state check_proxy_state_of(const struct check *check, uint32_t client, uint32_t member);
 /* The evidence that the report gives for the allowances that follow: "sh changed a member's files". */
 void check_unobserved_because(struct check *check, const char *evidence);
 
@@ -44,10 +51,10 @@ void check_watch_progress_requested(struct check *check, uint32_t client, uint64
 void check_watch_closed(struct check *check, uint32_t client, uint64_t id);
 /* A member has refused the watch. If the client is a proxy, its own clients must hear of that. */
 void check_watch_refused(struct check *check, uint64_t now, uint32_t client, uint64_t id);
-/* Whether an open watch passes through a proxy on this machine. */
-bool check_is_proxy_of_watch(const struct check *check, const char *host);
+/* Whether an open watch passes through the proxy that this application or tool runs. */
+bool check_is_proxy_of_watch(const struct check *check, const char *program);
 /* The process on this machine has ended. A watch through it has lost its connection, even if no reset says so. */
-void check_proxy_ended(struct check *check, uint64_t now, const char *host);
+void check_proxy_ended(struct check *check, uint64_t now, const char *program);
 /* The client has let flow control stop this watch, so a delay is not the member's fault. */
 void check_watch_throttled(struct check *check, uint32_t client, uint64_t id);
 

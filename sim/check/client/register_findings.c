@@ -74,6 +74,7 @@ void check_registers_report_disagreement(struct check_clients *clients, const st
     const char *place = check_replicas_differ(key, &found, &other) ? "on" : "in a read through";
     struct check_finding *finding =
         check_clients_finding(clients, CHECK_STORE, found.member, "members disagree");
+    finding->is_of_one_key = true;
     check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, key->name);
     check_finding_number(finding, "other_member", CHECK_OPERAND_MACHINE, other.member);
     add_value(finding, "value", &found.value);
@@ -179,6 +180,7 @@ void check_registers_report(struct check_clients *clients, enum check_judge chec
     struct check_finding *finding =
         check_clients_finding(clients, checker, exposed->reply.member,
                               is_loss ? "acknowledged write lost" : "not linearizable");
+    finding->is_of_one_key = true;
     check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, exposed->key->name);
     check_add_client(clients, finding, exposed->reply.client, exposed->reply.member);
     check_finding_time(finding, "sent_at", exposed->reply.sent_ns);

@@ -7,6 +7,7 @@
 #include "sim/check/client/lease_expiry.h"
 #include "sim/check/client/operands.h"
 #include "sim/check/client/other_clients.h"
+#include "sim/check/client/register_backups.h"
 #include "sim/check/client/swap.h"
 
 #include <stdlib.h>
@@ -67,6 +68,7 @@ static void adopt_value(const struct reply *reply, struct seen_key *key, const s
         key->plain.known_stamp = clients->stamp;
     }
     if (found && reply->request->stamp < key->plain.known_stamp) {
+        check_backup_compare(clients, reply->request, key, found);
         add_open_write(clients, key, *found, 0);
     }
 }
@@ -79,7 +81,7 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
     uint32_t member = reply->request->member;
     bool is_own = check_replicas_note(clients, reply->request, key, value);
     if (plain->final_member != 0 && (plain->final_asked_member != reply->request->asked_member || is_own) &&
-        plain->written_stamp < clients->final_stamp) {
+        plain->written_stamp < clients->final_stamp && !plain->is_damaged) {
         check_clients_arm(clients, CHECK_STORE);
         if (value.digest != plain->final_value.digest) {
             plain->unconfirmed = CONFIRMATIONS;
@@ -89,6 +91,7 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
                 clients->needs_final_round = true;
             } else {
                 check_registers_report_disagreement(clients, key, (struct seen_copy){member, value});
+                plain->is_damaged = true;
             }
         } else if (plain->unconfirmed > 0) {
             /* If any replica may answer a read, one round can agree by chance. */
@@ -295,11 +298,17 @@ static void record(struct reply *reply, const struct kv_op *op, const struct kv_
     }
 }
 
+static void add_unfinished_writes(struct check_clients *clients);
+
 void check_registers_reply(struct check_clients *clients, struct seen_cluster *cluster,
                            const struct seen_request *request, const struct kv_result *result)
 {
     struct reply reply = {clients, cluster, request, CHECK_EXEMPT_NONE};
     if (clients->register_cluster && clients->register_cluster != cluster) {
+        uint32_t count = clients->accesses.count;
+        add_unfinished_writes(clients);
+        check_backup_inherit(clients, request);
+        clients->accesses.count = count;
         check_registers_forget(clients);
         clients->unobserved_until = clients->unobserved_count > 0 ? UINT64_MAX : clients->stamp;
     }
@@ -392,7 +401,7 @@ static void fill_recording(const struct check_clients *clients, enum check_judge
     uint32_t count = 0;
     for (uint32_t slot = 0; slot < clients->accesses.count; slot++) {
         const struct seen_access *access = &clients->accesses.at[slot];
-        if (checker == CHECK_HISTORY || shows_durability(access)) {
+        if (!access->key->plain.is_damaged && (checker == CHECK_HISTORY || shows_durability(access))) {
             events[count++] = (struct event){access->sent, slot};
             events[count++] = (struct event){access->returned, slot};
         }
@@ -441,16 +450,17 @@ static void settle(struct check_clients *clients, struct seen_access *access, en
 /* After the last search. */
 static void exempt_if_disabled(struct check_clients *clients)
 {
-    for (uint32_t slot = 0; slot < clients->accesses.count && !is_heard(clients, CHECK_HISTORY); slot++) {
-        settle(clients, &clients->accesses.at[slot], CHECK_EXEMPT_DISABLED);
+    for (uint32_t slot = 0; slot < clients->accesses.count; slot++) {
+        struct seen_access *access = &clients->accesses.at[slot];
+        if (!is_heard(clients, CHECK_HISTORY) || access->key->plain.is_damaged) {
+            settle(clients, access, CHECK_EXEMPT_DISABLED);
+        }
     }
 }
 
-static void search(struct check_clients *clients, enum check_judge checker, bool is_last)
+/* Returns true if it has reported a key. */
+static bool search_once(struct check_clients *clients, enum check_judge checker, bool is_last)
 {
-    if (!is_heard(clients, checker) || clients->check->is_violated) {
-        return;
-    }
     struct check_recording recording;
     check_recording_init(&recording);
     fill_recording(clients, checker, &recording);
@@ -458,6 +468,7 @@ static void search(struct check_clients *clients, enum check_judge checker, bool
         check_linear_within(&recording, is_last ? CHECK_EFFORT : CHECK_EFFORT / 1000);
     if (result.verdict == CHECK_NOT_LINEARIZABLE) {
         check_registers_report(clients, checker, &recording, result.culprit);
+        clients->accesses.at[recording.operations[result.culprit].event].key->plain.is_damaged = true;
     } else if (result.verdict == CHECK_LINEARIZABLE) {
         for (uint32_t slot = 0; slot < recording.count; slot++) {
             settle(clients, &clients->accesses.at[recording.operations[slot].event], CHECK_EXEMPT_NONE);
@@ -467,6 +478,16 @@ static void search(struct check_clients *clients, enum check_judge checker, bool
             "the linearizability search reached its step limit; use more keys or fewer concurrent writes";
     }
     check_recording_release(&recording);
+    return result.verdict == CHECK_NOT_LINEARIZABLE;
+}
+
+/* If --known accepts the finding about one key, the others remain to be checked. */
+static void search(struct check_clients *clients, enum check_judge checker, bool is_last)
+{
+    bool has_found = true;
+    while (has_found && is_heard(clients, checker) && !clients->check->is_violated) {
+        has_found = search_once(clients, checker, is_last);
+    }
 }
 
 void check_registers_search(struct check_clients *clients, bool is_last)

@@ -146,6 +146,12 @@ struct seen_register {
     struct seen_value final_value;
     uint64_t differs_since_ns; /* and since when final reads disagree; 0 if they never did. */
     uint32_t unconfirmed;      /* Further reads that must agree. */
+    bool is_damaged;           /* A known finding was about this key, so the searches leave it out. */
+    struct {
+        uint64_t sent;                /* Of the last write that was acknowledged before a restored backup began; or 0. */
+        struct seen_witness write;    /* Its acknowledgement. */
+        CHECK_LIST(uint64_t) digests; /* The values that the restored key may have. */
+    } backed_up;
 };
 
 /* The value of a key in a member's own copy. */
@@ -235,11 +241,19 @@ struct seen_client {
     uint64_t members; /* Bit n - 1 for each member n that has received a request from it. */
 };
 
+/* Of a store without revisions. */
+struct seen_backup {
+    uint64_t digest;
+    uint64_t began_stamp;
+};
+
 struct seen_proxy {
     uint32_t client;
     uint32_t member;
     uint16_t port;
     char host[16];
+    char program[64]; /* The name of the application or tool, which may run on a member's machine. */
+    bool has_ended;
 };
 
 /* Keys that an unobserved client may write. */
@@ -416,6 +430,9 @@ struct check_clients {
 
     CHECK_LIST(struct seen_access) accesses; /* Only for stores without revisions. */
     const struct seen_cluster *register_cluster;
+    CHECK_LIST(struct seen_backup) backups;
+    uint64_t restored_stamp; /* When the backup began from which this generation was restored; 0 if unknown. */
+    uint32_t restored_generation;
     uint32_t accesses_checked;
     uint64_t searched_stamp; /* Of the last search with full effort. */
 
@@ -509,7 +526,8 @@ bool check_revision_is_kept(struct check_clients *clients, const struct seen_clu
 /* 0 if the client talks to the member itself. */
 uint16_t check_proxy_port(const struct check_clients *clients, uint32_t client, uint32_t member);
 /* NULL if the client reaches that member directly. */
-const char *check_proxy_host(const struct check_clients *clients, uint32_t client, uint32_t member);
+bool check_passes_through(const struct check_clients *clients, uint32_t client, uint32_t member,
+                          const char *program);
 /* The members that the client's proxy has sent requests to; 0 if it has sent none, or there is no proxy. */
 uint64_t check_proxy_members(const struct check_clients *clients, uint32_t client, uint32_t member);
 /* A proxy has answered a serializable request at `revision`. */

@@ -62,6 +62,7 @@ void check_clients_free(struct check_clients *clients)
     free(clients->services.at);
     free(clients->watches.at);
     free(clients->accesses.at);
+    free(clients->backups.at);
     free(clients);
 }
 

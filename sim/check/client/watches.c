@@ -721,29 +721,26 @@ void check_watch_refused(struct check *check, uint64_t now, uint32_t client, uin
     }
 }
 
-static bool passes_through(const struct check_clients *clients, const struct seen_watch *watch,
-                           const char *host)
-{
-    const char *proxy = check_proxy_host(clients, watch->client, watch->member);
-    return proxy && strcmp(proxy, host) == 0;
-}
-
-bool check_is_proxy_of_watch(const struct check *check, const char *host)
+bool check_is_proxy_of_watch(const struct check *check, const char *program)
 {
     for (uint32_t slot = 0; check->clients && slot < check->clients->watches.count; slot++) {
         const struct seen_watch *watch = &check->clients->watches.at[slot];
-        if (!watch->is_closed && passes_through(check->clients, watch, host)) {
+        if (!watch->is_closed && check_passes_through(check->clients, watch->client, watch->member, program)) {
             return true;
         }
     }
     return false;
 }
 
-void check_proxy_ended(struct check *check, uint64_t now, const char *host)
+void check_proxy_ended(struct check *check, uint64_t now, const char *program)
 {
+    for (uint32_t slot = 0; check->clients && slot < check->clients->proxies.count; slot++) {
+        struct seen_proxy *proxy = &check->clients->proxies.at[slot];
+        proxy->has_ended |= strcmp(proxy->program, program) == 0;
+    }
     for (uint32_t slot = 0; check->clients && slot < check->clients->watches.count; slot++) {
         struct seen_watch *watch = &check->clients->watches.at[slot];
-        if (watch->disconnected_ns == 0 && passes_through(check->clients, watch, host)) {
+        if (watch->disconnected_ns == 0 && check_passes_through(check->clients, watch->client, watch->member, program)) {
             watch->disconnected_ns = now;
         }
     }

@@ -93,6 +93,7 @@ struct check_finding *check_finding_copy(const struct check_finding *finding)
     copy->message = copy_text(copy, finding->message);
     copy->frame = copy_text(copy, finding->frame);
     copy->detail = copy_text(copy, finding->detail);
+    copy->is_of_one_key = finding->is_of_one_key;
     copy->is_hang = finding->is_hang;
     copy->bug.id = copy_text(copy, finding->bug.id);
     copy->bug.title = copy_text(copy, finding->bug.title);

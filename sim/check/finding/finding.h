@@ -79,6 +79,7 @@ struct check_finding {
     const char *message;  /* The system's or the scenario's own words. They are part of the signature. */
     const char *frame;    /* Of a crash. */
     const char *detail;   /* Includes the punctuation that joins it to what precedes it. */
+    bool is_of_one_key;   /* Its checker judges each key by itself, and can go on with the others. */
     bool is_hang;         /* Something failed to finish, so a report shows the servers' stacks. */
     struct check_bug bug;
     struct check_operand *operands; /* A name occurs once, except "keys", which lists those of an anomaly. */

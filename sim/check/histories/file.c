@@ -210,17 +210,28 @@ static bool write_page(const struct check_request *request, const struct verdict
 }
 
 /* Writes alone fit any order. An error field makes a read's outcome unknown, whatever value it shows. */
-static void warn_without_reads(const struct check_request *request, const struct check_recording *recording)
+static bool has_observation(const struct check_recording *recording, const struct check_revisions *revised)
 {
     for (uint32_t i = 0; i < recording->count; i++) {
         const struct check_operation *operation = &recording->operations[i];
-        if (operation->action != CHECK_WRITE && operation->returned != CHECK_NEVER) {
-            return;
+        if (operation->action != CHECK_WRITE && operation->action != CHECK_APPEND && operation->returned != CHECK_NEVER) {
+            return true;
         }
     }
-    if (recording->count > 0) {
-        check_complain(request->paths[0], 0, "warning: no read or swap has a known result, so the history proves little");
+    return revised->count > 0;
+}
+
+/* Such a history is linearizable whatever the system did. Returns NULL for any other. */
+static const char *why_vacuous(const struct verdict *verdict, const struct check_recording *recording,
+                               const struct check_revisions *revised)
+{
+    if (verdict->operations == 0) {
+        return "the history holds no client operation";
     }
+    if (!has_success(recording, revised)) {
+        return "no operation succeeded";
+    }
+    return has_observation(recording, revised) ? NULL : "no read or swap has a known result";
 }
 
 static int judge(const struct check_request *request, struct check_import *import)
@@ -232,15 +243,11 @@ static int judge(const struct check_request *request, struct check_import *impor
     if (check_import_texts(import, &recording, &revised)) {
         verdict = import->model == CHECK_MODEL_ETCD ? judge_revisions(&revised)
                                                     : judge_recording(&recording, request->effort);
-        if (verdict.operations == 0) {
-            verdict.why = "the history holds no client operation";
-        } else if (!has_success(&recording, &revised)) {
-            verdict.why = "no operation succeeded";
-        }
-        if (!has_success(&recording, &revised)) {
-            check_complain(request->paths[0], 0, "warning: no operation succeeded, so the history proves nothing");
-        } else {
-            warn_without_reads(request, &recording);
+        const char *why = why_vacuous(&verdict, &recording, &revised);
+        if (why && verdict.status == HELD) {
+            verdict.status = NOT_JUDGED;
+            verdict.word = "not judged";
+            verdict.why = why;
         }
         for (uint32_t i = 0; i < import->text_count; i++) {
             check_doubts_print(request->paths[i], &import->texts[i]);

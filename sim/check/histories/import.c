@@ -85,6 +85,12 @@ static bool is_pair(const struct check_datum *datum)
     return datum && datum->kind == CHECK_DATUM_LIST && datum->count == 2;
 }
 
+/* [key old new], where reads and writes are [key value]. */
+static bool is_triple(const struct check_datum *datum)
+{
+    return datum && datum->kind == CHECK_DATUM_LIST && datum->count == 3;
+}
+
 static bool refuse(struct reader *reader, const struct check_event *event, struct base_bytes found,
                    const char *expected)
 {
@@ -121,7 +127,7 @@ static void look(struct survey *survey, const struct check_data *data, const str
     }
     survey->has_end |= event->has_end;
     survey->has_key |= event->key != NULL;
-    survey->is_tupled &= is_tuple || (event->type != CHECK_EVENT_INVOKE && event->type != CHECK_EVENT_OK);
+    survey->is_tupled &= is_tuple || (is_cas && is_triple(event->value)) || (event->type != CHECK_EVENT_INVOKE && event->type != CHECK_EVENT_OK);
     survey->is_whole |= event->is_whole;
     survey->is_timed &= event->has_time && !event->is_coarse;
     survey->is_clocked &= event->has_time;
@@ -248,7 +254,10 @@ static bool begin_operation(struct reader *reader, const struct check_event *eve
                                         .returned = CHECK_NEVER,
                                         .line = event->line,
                                         .event = reader->first_event + event->number};
-    if (function == CAS) {
+    if (function == CAS && reader->import->is_tupled && is_triple(event->value)) {
+        operation.from = value_of(reader, check_datum_part(reader->data, event->value, 1));
+        operation.value = value_of(reader, check_datum_part(reader->data, event->value, 2));
+    } else if (function == CAS) {
         const struct check_datum *wanted = event->wanted ? event->wanted : value; /* {expected, value} */
         bool is_named = event->expected && wanted;
         if (!is_named && !is_pair(value)) {

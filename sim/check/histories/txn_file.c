@@ -84,9 +84,6 @@ static bool set_level(const char *name, const struct model *model, struct check_
             (void)fprintf(stderr, "%s %s", i > 0 ? "," : "", check_level_at(i)->name);
         }
         (void)fputc('\n', stderr);
-    } else if (options->level->checked_as) {
-        (void)fprintf(stderr, "--consistency: warning: of %s, only the rules of %s are checked\n",
-                      options->level->name, options->level->checked_as);
     }
     return options->level != NULL;
 }
@@ -166,6 +163,11 @@ static int check_model(const struct check_txn_request *request, const struct mod
         }
         struct check_anomalies result = check_txns_check(import.txns, &options);
         result.key_count -= import.steps.has_placeholder && result.key_count > 0;
+        if (result.verdict == CHECK_TXN_HELD && options.level && options.level->checked_as) {
+            result.verdict = CHECK_TXN_NOT_JUDGED;
+            (void)snprintf(result.why, sizeof result.why, "%s has further rules, which Faultline does not check",
+                           options.level->name);
+        }
         status = report(&(struct check_txn_show){.request = &request->common,
                                                  .level = options.level,
                                                  .result = &result,

@@ -4,7 +4,6 @@
 #include "sim/check/clocks.h"
 #include "sim/check/liveness/renewal_streams.h"
 #include "sim/check/service/lease_checkpoint.h"
-#include "sim/check/service/revocation.h"
 #include "sim/check/state.h"
 
 #include <assert.h>
@@ -30,7 +29,6 @@ void check_lease_release(struct check_lease *lease)
 {
     check_table_release(&lease->table);
     free(lease->records);
-    free(lease->revocations);
     free(lease->checkpoints);
     *lease = (struct check_lease){0};
 }
@@ -51,8 +49,6 @@ void check_lease_reset(struct check_lease *lease)
     lease->lag_ns = 0;
     lease->sweep_ns = 0;
     lease->margin_ns = INT64_MAX;
-    lease->inherited = 0;
-    lease->revocation_count = 0;
     lease->checkpoint_count = 0;
 }
 
@@ -475,7 +471,6 @@ static void adopt_checkpoints(struct check_lease *lease, const struct check_leas
 void check_lease_adopt(struct check_lease *lease, const struct check_lease *parent, raft_index index,
                        uint64_t now)
 {
-    lease->inherited = index;
     for (uint32_t slot = 0; slot < parent->count; slot++) {
         const struct check_lease_record *before = &parent->records[slot];
         bool was_there = before->granted <= index && (before->is_present || before->revoked > index);
@@ -537,13 +532,11 @@ void check_lease_inherit(const struct check *check, uint64_t now, struct check_m
         const struct check_lease_record *before = find(&member->cluster->parent->lease, request->lease);
         granted(check, now, lease, entry->index, request->lease, request->ttl_s);
         make(lease, request->lease)->is_free = before && before->is_free; /* Its end was asked for. */
-        lease->inherited = entry->index;
     } else if (request->kind == WIRE_LEASE_REVOKE) {
         struct check_lease_record *record = make(lease, request->lease);
         record->is_present = false;
         record->revoked = entry->index;
         record->gone_ns = now;
-        lease->inherited = entry->index;
     } else if (request->kind == WIRE_LEASE_CHECKPOINT) {
         written_down(lease, now, entry->index, request);
     }
@@ -739,22 +732,6 @@ static void judge_done(struct check *check, uint64_t now, uint32_t client, struc
     }
 }
 
-static void record_revocation(struct check_lease *lease, int64_t id)
-{
-    const struct check_lease_record *record = find(lease, id);
-    if (!record) {
-        return;
-    }
-
-    if (lease->revocation_count == lease->revocation_capacity) {
-        lease->revocation_capacity = check_grown(lease->revocation_capacity, lease->revocation_count + 1);
-        lease->revocations =
-            check_resize(lease->revocations, lease->revocation_capacity, sizeof lease->revocations[0]);
-    }
-    lease->revocations[lease->revocation_count++] =
-        (struct check_revocation){.id = id, .granted = record->granted, .revoked = record->revoked};
-}
-
 /* A key that is still there after its lease's first TTL shows that the renewals have worked. */
 static void see_found_keys(struct check *check, const struct check_call *call, const struct check_lease *lease,
                            const struct kv_result *result)
@@ -790,7 +767,6 @@ void check_lease_return(struct check *check, uint64_t now, uint32_t client, cons
         promised(check, now, client, call, cluster, response->lease ? response->lease : id, ttl_s);
     } else if (request->kind == WIRE_LEASE_REVOKE && is_ok) {
         judge_done(check, now, client, cluster, request->kind, id);
-        record_revocation(&cluster->lease, id);
     } else if (is_ok && response->ttl_s > 0 &&
                (request->kind == WIRE_LEASE_KEEPALIVE ||
                 (request->kind == WIRE_LEASE_TIME_TO_LIVE && !check->options.is_lease_unfenced))) {

@@ -55,10 +55,6 @@ struct check_lease {
     uint64_t sweep_ns; /* When to look for overdue leases next. */
     int64_t margin_ns; /* Smallest seen; INT64_MAX none. */
 
-    raft_index inherited; /* A recovery has kept the parent's grants and revocations up to this entry. */
-    struct check_revocation *revocations;
-    uint32_t revocation_count;
-    uint32_t revocation_capacity;
     struct check_lease_checkpoint *checkpoints; /* In the order of the log. */
     uint32_t checkpoint_count;
     uint32_t checkpoint_capacity;

@@ -15,11 +15,14 @@
 #include "sim/world/quorums.h"
 
 #include <stdio.h>
+#include <string.h>
 
 struct script_run *script_cluster_self(lua_State *lua, const char *method)
 {
     (void)script_object_self(lua, &script_cluster_class, method);
-    script_reliance_use_members(lua);
+    if (strcmp(method, "members") != 0) { /* Only the script itself changes that list. */
+        script_reliance_use_members(lua);
+    }
     return script_run_check(lua, method);
 }
 

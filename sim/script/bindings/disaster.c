@@ -2,6 +2,7 @@
  * new clusters from them, and a new cluster from one survivor. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/member/backup.h"
+#include "sim/check/client/register_backups.h"
 #include "sim/check/generations.h"
 #include "sim/script/api.h"
 #include "sim/script/bindings/client.h"
@@ -47,7 +48,7 @@ static struct backup_object *push_backup(lua_State *lua, struct base_bytes file)
 
 /* --- taking one: piece after piece over one connection --- */
 
-enum { PIECES = 3, NUMBER = 4, OFFSET = 5 }; /* Where they are on the stack. */
+enum { PIECES = 3, NUMBER = 4, OFFSET = 5, MARK = 6 }; /* Where they are on the stack. */
 
 static int piece_came(lua_State *lua, int status, lua_KContext context);
 
@@ -95,7 +96,9 @@ static int piece_came(lua_State *lua, int status, lua_KContext context)
     const char *bytes = lua_tolstring(lua, -1, &size);
     const struct base_bytes file = {.data = (const uint8_t *)bytes, .size = size};
     struct member_backup_info info;
-    if (!script_target(lua)->hooks && read_backup(lua, file, &info) == BASE_OK) {
+    if (script_target(lua)->hooks) {
+        check_backup_taken(sim_world_check(script_state_of(lua)->run->world), (uint64_t)lua_tointeger(lua, MARK), file);
+    } else if (read_backup(lua, file, &info) == BASE_OK) {
         check_generations_backup_taken(sim_world_check(script_state_of(lua)->run->world),
                                        script_check_member(lua, 2, "c:backup(m)"), info.index, info.revision);
     }
@@ -111,6 +114,7 @@ int script_cluster_backup(lua_State *lua)
     lua_newtable(lua);
     lua_pushinteger(lua, 0);
     lua_pushinteger(lua, 0);
+    lua_pushinteger(lua, (lua_Integer)check_backup_begins(sim_world_check(run->world)));
     sim_operator_acted(run->world);
     return ask_piece(lua);
 }

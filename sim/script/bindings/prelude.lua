@@ -40,6 +40,17 @@ end
 ---@type table<string, integer> Attempts and holders with the same lease share a key.
 local key_users = {}
 
+---Takes a cancelled attempt out of the queue, as etcd's client does. A revocation also stops a put that is in flight.
+---@type fun(cli: faultline.client, key: string|false, own_lease: faultline.lease|false)
+local function withdraw(cli, key, own_lease)
+  if own_lease then
+    own_lease:auto(false)
+    own_lease:revoke()
+  elseif key then
+    cli:delete(key)
+  end
+end
+
 -- The client itself waits for the lock (core/client/lock.c); what is left here is the
 -- lease, when the scenario gave none.
 function client.lock(cli, name, options)
@@ -53,12 +64,17 @@ function client.lock(cli, name, options)
   end
   local key = name .. hex("/%x", number_type(lease) and lease or lease.id)
   key_users[key] = (key_users[key] or 0) + 1
+  native.on_cancel(function()
+    key_users[key] = key_users[key] - 1
+    withdraw(cli, key_users[key] == 0 and key, not options.lease and lease)
+  end)
   local revision, err = native.lock(cli, name, lease, time_left(deadline, options.within))
   if revision and is_past(deadline) then
     if key_users[key] == 1 then cli:delete(key) end
     revision, err = false, native.failure("timeout")
   end
   if revision then revision, err = hold(cli, name, lease, revision) end
+  native.on_cancel(nil)
   if not revision then
     key_users[key] = key_users[key] - 1
     if not options.lease then lease:auto(false) end
@@ -129,6 +145,7 @@ function client.elect(cli, name, options)
   end
   local id = number_type(lease) and lease or lease.id
   local key = name .. hex("/%x", id)
+  native.on_cancel(function() withdraw(cli, key, not options.lease and lease) end)
   local revision, err = stand(cli, key, value, lease)
   local election = { key = key, name = name, value = value, revision = revision, lease = lease }
   election.owns_lease = not options.lease
@@ -138,6 +155,7 @@ function client.elect(cli, name, options)
   end
   if leads then leads, err = hold(cli, name, lease, revision) end
   if leads and is_past(ends) and native.has_deadline(options) then leads, err = false, native.failure("timeout") end
+  native.on_cancel(nil)
   if leads then return native.reply(election) end
   if revision then cli:resign(election) -- Its key must not stand in the way of others.
   elseif not options.lease then lease:auto(false) end

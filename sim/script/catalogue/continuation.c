@@ -1,6 +1,7 @@
 /* A bug that harms one lease, one watch or one reply leaves its checker enabled. Later findings about that lease or
  * watch belong to the bug. So does a failed expectation that relied only on them (reliance.c), unless the catalogue lists it
- * as independent. A wrong history of one key stops that checker, and explains other checkers' findings about the key.
+ * as independent. A wrong history of one key stops that checker, unless it judges each key by itself, and explains
+ * other checkers' findings about the key.
  *
  * A bug of the catalogue with scopes ends the run only if it has damaged the cluster. Otherwise its damage is kept, and
  * explains the later findings about it (damage.h). A bug without scopes counts as a finding of every checker that its entry
@@ -95,6 +96,9 @@ static uint64_t disabled_by(const struct check_finding *finding, enum check_judg
     if (harms_one && can_resume) {
         return EXPECTATIONS;
     }
+    if (checker == CHECK_HISTORY && finding->is_of_one_key) {
+        return EXPECTATIONS;
+    }
     if (checker == CHECK_HISTORY && check_finding_operand(finding, "key")) {
         return CHECK_BIT(HISTORY) | EXPECTATIONS;
     }
@@ -109,11 +113,15 @@ static uint64_t disabled_by_damage(const struct check_finding *finding, const st
     if (script_damages_include(damages, SCRIPT_SCOPE_CLUSTER)) {
         return UINT64_MAX;
     }
-    if (finding->checker == CHECK_ASSERTION || disabled_by(finding, finding->checker) == EXPECTATIONS) {
+    bool is_harmless = !finding->is_of_one_key && disabled_by(finding, finding->checker) == EXPECTATIONS;
+    if (finding->checker == CHECK_ASSERTION || is_harmless) {
         return EXPECTATIONS;
     }
     if ((own & data) && script_damages_include(damages, SCRIPT_SCOPE_MEMBER)) {
         return (check_consequences(CHECK_HISTORY) & ~CHECK_BIT(PROGRESS)) | EXPECTATIONS;
+    }
+    if (finding->is_of_one_key) {
+        return EXPECTATIONS;
     }
     if (own & data) {
         return own | CHECK_BIT(STORE) | EXPECTATIONS; /* A store's hash covers every key. */
@@ -229,7 +237,7 @@ static bool needs_member(const struct script_continuation *continuation, const s
            (has_chosen_quorum || is_needed_to_serve(continuation->world, damage->member));
 }
 
-/* A NULL finding stands for an error in the script, which any damaged member may have caused. */
+/* A NULL finding stands for an error in the script that depends on the cluster. */
 static const struct harm *find_harm(const struct script_continuation *continuation,
                                     const struct check_finding *finding)
 {
@@ -328,7 +336,8 @@ bool script_continuation_explains_error(const struct script_continuation *contin
     }
 
     script_reliance_failed(thread, SCRIPT_FAILED_ERROR);
-    bool is_explained = has_relied(continuation, 0) || find_harm(continuation, NULL);
+    bool needs_cluster = script_is_fuzzer(continuation->run) || script_reliance_has_any(continuation->reliance);
+    bool is_explained = has_relied(continuation, 0) || (needs_cluster && find_harm(continuation, NULL));
     script_reliance_forget_failure(continuation->reliance);
     return is_explained;
 }

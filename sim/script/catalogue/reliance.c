@@ -442,6 +442,16 @@ bool script_reliance_explains(struct script_reliance *reliance, struct script_kn
     return has_use && !reliance->is_slice_partial;
 }
 
+bool script_reliance_has_any(const struct script_reliance *reliance)
+{
+    for (size_t i = 0; i < reliance->script.count; i++) {
+        if (reliance->script.items[i].is_in_slice) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool script_reliance_may_need_members(const struct script_reliance *reliance)
 {
     bool has_request = false;

@@ -46,6 +46,8 @@ bool script_reliance_explains(struct script_reliance *reliance, struct script_kn
 /* The same for the requests of the programs on this machine. */
 bool script_reliance_explains_program(struct script_reliance *reliance, sim_machine_number machine,
                                       struct script_known_findings findings);
+/* Whether that failure depends on any request, program or state of the cluster. */
+bool script_reliance_has_any(const struct script_reliance *reliance);
 /* Whether that failure may depend on a member being up and sound. Without a trace, it returns false. */
 bool script_reliance_may_need_members(const struct script_reliance *reliance);
 

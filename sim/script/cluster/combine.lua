@@ -239,6 +239,7 @@ observed.election, observed.origins, observed.conflicts = observed_election(), o
 observed.files = evidence.files or {}
 local is_disk_measured = #pages.disks > 0 and not pages.disks[1].log -- A log has only the stalls.
 observed.diagnosis = diagnose { problems = list_problems(), evidence = evidence, has_quorum = has_quorum(member_count),
+                                has_metrics = pages.count > 0,
                                 is_disk_assumed = #facts.sync == 0 and not is_disk_measured }
 observed.problems, observed.incidents = observed.diagnosis.problems, evidence.incidents or {}
 observed.histories[#observed.histories + 1] = evidence.history

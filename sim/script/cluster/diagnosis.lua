@@ -18,6 +18,7 @@
 ---@field problems faultline.problem[]
 ---@field evidence faultline.evidence
 ---@field has_quorum? boolean nil if the files do not show it
+---@field has_metrics boolean
 ---@field is_disk_assumed boolean
 
 ---@class faultline.diagnosis struct script_diagnosis, with the problems and the lines on what the logs contain
@@ -60,6 +61,8 @@ local INSPECTION = {
 }
 local AFRESH = "etcd's documentation starts a failed bootstrap afresh only if the cluster never held data, which these "
   .. "files cannot prove."
+local HIDDEN_ALARM = "The logs show neither a write nor the state of the alarms, so the cluster may refuse all writes. "
+  .. "Add a member's metrics, from curl http://MEMBER:2379/metrics, or run etcdctl alarm list."
 local HEADLINES = {
   broken = "Your cluster is broken",
   degraded = "Your cluster is degraded, but a majority still serves",
@@ -195,10 +198,9 @@ return function(symptoms)
   local diagnosis = { problems = {}, doubts = {}, reading = list_reading(symptoms, ""),
                       is_disk_assumed = symptoms.is_disk_assumed }
   if #symptoms.problems == 0 then
-    if symptoms.evidence.lines then
-      table.insert(diagnosis.reading, "a log may not show an alarm from before its first line; etcdctl alarm list does")
-    end
     diagnosis.doubts = list_doubts(symptoms)
+    local may_hide_alarm = symptoms.evidence.lines and not symptoms.evidence.shows_alarms and not symptoms.has_metrics
+    if may_hide_alarm and #diagnosis.doubts == 0 then table.insert(diagnosis.doubts, HIDDEN_ALARM) end
     if #diagnosis.doubts > 0 then diagnosis.sentence = table.concat(diagnosis.doubts, " ") end
     return diagnosis
   end

@@ -36,6 +36,7 @@ struct script_wait {
     uint64_t sent_ns;           /* Likewise, or of a tool. */
     sim_machine_number machine; /* Of a tool. */
     bool is_sleep;
+    uint64_t lock;    /* The number of the client's attempt, while `machine` waits for a lock. */
     uint64_t attempt; /* See setbacks.h. */
 };
 
@@ -58,6 +59,7 @@ struct script_task {
     bool has_asserted;
     bool is_in_scenario;      /* Its function is the scenario's, and not Faultline's own. */
     bool is_background; /* It ends when `run` returns. */
+    int cleanup;        /* A reference to the function that withdraws its request for a lock, or 0. */
     int handle;         /* A reference that keeps its handle, or 0. */
     struct script_place first_poll; /* Of its first `eventually`, while that waits. */
     bool has_finished_poll;

@@ -395,6 +395,14 @@ static bool shows_work(const struct cluster_log_entry *entry, enum cluster_event
            sim_starts_with(message, "failed to apply request");
 }
 
+/* A snapshot follows thousands of entries, and etcd logs each write among them that an alarm refuses. */
+static bool shows_writes(const struct cluster_log_entry *entry, enum cluster_event_kind kind)
+{
+    const char *request = cluster_log_field(entry, "request");
+    bool is_put = kind == CLUSTER_EVENT_SLOW_REQUEST && strstr(request ? request : entry->message, "put:<");
+    return is_put || sim_starts_with(entry->message, "saved snapshot");
+}
+
 /* etcd 3.4 has no field for the error. The user's key precedes the result. */
 static bool has_timed_out(const struct cluster_log_entry *entry, enum cluster_event_kind kind)
 {
@@ -417,6 +425,7 @@ struct cluster_log_event cluster_log_event_of(const struct cluster_log_entry *en
 {
     struct cluster_log_event event = read_known(entry);
     event.shows_work = entry->is_etcds && shows_work(entry, event.kind);
+    event.shows_writes = event.shows_work && shows_writes(entry, event.kind);
     if (event.kind == CLUSTER_EVENT_NONE && entry->is_error && !is_routine(entry)) {
         event = (struct cluster_log_event){.kind = CLUSTER_EVENT_UNKNOWN_ERROR,
                                            .number = cluster_log_shape(entry)};

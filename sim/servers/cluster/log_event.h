@@ -59,6 +59,7 @@ struct cluster_log_event {
     bool
         is_announced; /* The line says that an alarm was raised. Only a version that logs this also logs its end. */
     double timed_out_s; /* For how long a request waited before it timed out, or 0. */
+    bool shows_writes;  /* Only a cluster that accepts writes logs this. */
     bool shows_work;    /* The writer has found a leader, or has carried out a request. */
     const char
         *cause; /* A static text, for a fatal error or one of the bootstrap; NULL if that is unknown. */

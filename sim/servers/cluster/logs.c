@@ -283,6 +283,18 @@ static void identify(struct writer *writer, const struct cluster_log_entry *entr
     }
 }
 
+/* etcd does not log an old alarm again when it starts. A cluster that is founded within the logs has none. */
+static void follow_writes(struct cluster_logs *logs, const struct cluster_log_event *event)
+{
+    bool is_compaction = event->kind == CLUSTER_EVENT_COMPACTED;
+    bool has_revision_moved = is_compaction && logs->compacted != 0 && event->number != logs->compacted;
+    logs->shows_alarms |= event->shows_writes || has_revision_moved || event->kind == CLUSTER_EVENT_FRESH ||
+                          event->kind == CLUSTER_EVENT_DISARMED;
+    if (is_compaction) {
+        logs->compacted = event->number;
+    }
+}
+
 /* A request that has waited for an election says nothing about the disk. */
 static void follow_work(struct cluster_logs *logs, struct writer *writer,
                         const struct cluster_log_event *event)
@@ -291,6 +303,7 @@ static void follow_work(struct cluster_logs *logs, struct writer *writer,
     int64_t time_us = writer->node.last_us;
     logs->has_history |=
         event->shows_work || kind == CLUSTER_EVENT_PUBLISHED || kind == CLUSTER_EVENT_VOTE_REQUEST;
+    follow_writes(logs, event);
     if (event->shows_work) {
         writer->node.worked_us = time_us;
     }

@@ -482,6 +482,7 @@ enum cluster_founding cluster_logs_find_problems(const struct cluster_logs *logs
     }
 
     add_quorum(&report);
+    (void)json_object_set(evidence, "shows_alarms", json_boolean(logs->shows_alarms));
     (void)json_object_set(evidence, "has_history", json_boolean(logs->has_history));
     enum cluster_founding founding = founding_of(&report);
     free(ending);

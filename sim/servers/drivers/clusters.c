@@ -13,6 +13,7 @@
 
 #include "core/raft/id_set.h"
 #include "sim/base/memory.h"
+#include "sim/check/client/register_backups.h"
 #include "sim/world/ending/evidence/served.h"
 
 #include <assert.h>
@@ -173,6 +174,7 @@ static void begin_restore(struct driver_run *run, struct sim_machine *machine)
     enter(run, machine->number, DRIVER_RESTORE);
     server_buffer_add(&run->members[machine->number].backup, machine->as_member.restore->file);
     check_restoring(run->world->check, machine->number);
+    check_backup_restored(run->world->check, machine->as_member.restore->file);
 }
 
 static void begin_force(struct driver_run *run, struct sim_machine *machine)

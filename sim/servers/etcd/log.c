@@ -81,6 +81,8 @@ enum member_end etcd_explain_exit(const struct server_node *node, struct server_
     enum member_end end = etcd_fatal_class(log->fatal);
     if (end != MEMBER_END_OTHER) {
         server_exit_words_set(out, labels[end], log->fatal, BRIEF_BYTES);
+        out->blames_peers = strstr(log->fatal, "cannot fetch cluster info") ||
+                            strstr(log->fatal, "incompatible with current running cluster");
         return end;
     }
     bool is_panic = server_crash_is_recent(&node->crash, node->world->now_ns);

@@ -98,6 +98,7 @@ void server_other_end(struct server_other *other)
         check_unobserved_client(other->node->world->check, other->node->world->now_ns, false);
     }
     if (other) {
+        check_proxy_ended(other->node->world->check, other->node->world->now_ns, other->name);
         other->is_running = other->is_unobserved = false;
     }
 }
@@ -185,9 +186,9 @@ void server_other_add_connection(struct server_other *other, const struct linux_
     }
 }
 
-bool server_others_listen(const struct server_node *node, uint16_t port)
+const struct server_other *server_other_listening(const struct server_node *node, uint16_t port)
 {
-    return find(node, linux_kernel_listener(node->kernel, port, false)) != NULL;
+    return find(node, linux_kernel_listener(node->kernel, port, false));
 }
 
 static void free_flow(const struct server_driver *driver, struct server_flow *flow)
@@ -222,7 +223,7 @@ void server_others_tap(struct server_node *node, const struct linux_tap *event)
     }
     if (!flow->has_arrived && event->kind == LINUX_TAP_DELIVERED) {
         flow->has_arrived = true;
-        flow->is_for_other = !event->is_initiator && server_others_listen(node, event->port);
+        flow->is_for_other = !event->is_initiator && server_other_listening(node, event->port);
     }
     if (event->kind == LINUX_TAP_CLOSED) {
         (void)base_map_remove(&others->flows, key_of(&flow->connection));

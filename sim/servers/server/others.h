@@ -46,8 +46,8 @@ void server_other_unobserved(struct server_other *other, const char *deed);
 void server_others_forget_processes(struct server_node *node);
 void server_others_forget_process(struct server_node *node, int pid);
 void server_others_tap(struct server_node *node, const struct linux_tap *event);
-/* Whether a scenario's program, rather than the member, listens on this port of its machine. */
-bool server_others_listen(const struct server_node *node, uint16_t port);
+/* The scenario's program that listens on this port of the member's machine, or NULL. */
+const struct server_other *server_other_listening(const struct server_node *node, uint16_t port);
 /* Tells the checkers of a packet for `to`, so that they know who took part in a final read. */
 void server_others_packet(const struct server_node *from, uint32_t to);
 /* At the end of a run: before the machines are freed, and after that. */

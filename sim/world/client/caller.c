@@ -607,6 +607,13 @@ uint64_t sim_client_lock(struct sim_world *world, sim_machine_number client, str
     return lock;
 }
 
+void sim_client_lock_abandon(struct sim_world *world, sim_machine_number client, uint64_t lock)
+{
+    struct sim_machine *machine = sim_machine_at(world, client);
+    client_lock_abandon(enter(machine), sim_machine_now(machine), lock);
+    settle(machine);
+}
+
 static void keep_no_more(struct sim_machine *machine, int64_t lease)
 {
     for (uint32_t i = machine->as_client.kept_count; i > 0; i--) {

@@ -224,6 +224,8 @@ struct sim_lease_reader *sim_lease_reader_new(struct sim_world *world)
         host.grace_ns = world->target->hooks->lease_grace_ns;
         host.is_sticky = world->target->hooks->has_sticky_leases;
         host.ttl_factor = world->target->hooks->ttl_factor;
+    } else {
+        host.has_etcds_timers = sim_world_can(world, SIM_CAN_PROCESSES);
     }
     check_leases_attach(world->check, host);
     return reader;

@@ -157,6 +157,7 @@ static bool add_program(struct server_programs *programs, const char *name, cons
         return false;
     }
     (void)snprintf(binary.name, sizeof binary.name, "%s", name);
+    binary.is_link = !is_renamed;
     if (!binary.is_in_image) {
         (void)snprintf(binary.path, sizeof binary.path, "/opt/bin/%s", name);
         /* With a workspace, a program of NAME=PATH has the same path wherever its file is. */

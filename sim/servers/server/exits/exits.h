@@ -22,6 +22,7 @@ struct server_exit_words {
     char brief[256];                  /* For a machine's `exit`. Signatures in --known files depend on it. */
     char abridged[256];               /* For events. */
     char whole[SERVER_LINE_MAX + 64]; /* For a finding. */
+    bool blames_peers;                /* A new member says that none of its peers has answered. */
 };
 
 /* The end of one process, while the table decides it. */

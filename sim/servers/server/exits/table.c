@@ -26,6 +26,8 @@
 #include "sim/servers/server/kubernetes/pods.h"
 #include "sim/servers/server/machine/processes.h"
 #include "sim/world/ending/evidence/exits.h"
+#include "sim/world/ending/evidence/served.h"
+#include "sim/world/faults/hindrance.h"
 #include "sim/world/programs/application.h"
 #include "sim/world/programs/supervision.h"
 #include "sim/world/steps/steps.h"
@@ -33,6 +35,7 @@
 #include <assert.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 
 /* A declared status is usually also that of a fatal error, so it counts only this soon after a request to stop. */
 #define SHUTDOWN_NS (60 * SERVER_SECOND)
@@ -152,6 +155,48 @@ static bool damaged(struct server_exit *exit)
     return cause != NULL;
 }
 
+/* Whether the peer has served since before the member's start, with the same program, and nothing was in the way. */
+static bool was_reachable(const struct sim_machine *joiner, const struct sim_machine *peer)
+{
+    uint64_t since_ns = sim_served_start_ns(joiner);
+    bool has_served = peer->is_alive && !peer->as_member.is_booting && sim_served_start_ns(peer) < since_ns &&
+                      !sim_member_has_left(peer) && !peer->is_leaving;
+    bool has_other_program = strcmp(peer->options.binary, joiner->options.binary) != 0 ||
+                             strcmp(peer->options.arguments, joiner->options.arguments) != 0;
+    struct sim_machine_set both = {0};
+    sim_machine_set_add(&both, joiner->number);
+    sim_machine_set_add(&both, peer->number);
+    const struct sim_hindrance_query query = {.scope = sim_scope_among(both),
+                                              .resources = SIM_HINDERS_SERVICE,
+                                              .least = SIM_DEGREE_SLOWS,
+                                              .since_ns = since_ns,
+                                              .counts_configured = true};
+    return has_served && !has_other_program && !sim_fault_hindering(joiner->world, query);
+}
+
+/* One answer is enough for a member that joins, so only the silence of all its peers makes it refuse. */
+static bool has_given_up_too_soon(const struct server_exit *exit)
+{
+    const struct sim_machine *joiner = exit->node->machine;
+    if (!exit->words.blames_peers || exit->node->container || joiner->world->options.cluster.start_none) {
+        return false;
+    }
+
+    const struct sim_boot *boot = &joiner->as_member.boot;
+    for (uint32_t slot = 0; slot < boot->peer_count; slot++) {
+        for (uint32_t number = 1; number <= joiner->world->member_count; number++) {
+            const struct sim_machine *peer = joiner->world->machines[number];
+            char url[32];
+            sim_member_url(joiner->world, number, url);
+            bool is_listed = strcmp(boot->peer_names[slot], peer->name) == 0 && strcmp(boot->peer_urls[slot], url) == 0;
+            if (peer != joiner && is_listed && was_reachable(joiner, peer)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* The driver has recognised a refusal to start, and this command has never served from this directory. */
 static bool misconfigured(struct server_exit *exit)
 {
@@ -168,7 +213,7 @@ static bool misconfigured(struct server_exit *exit)
                        machine->name, exit->text);
         return true;
     }
-    if (is_new && (exit->end == MEMBER_END_OPTIONS || exit->end == MEMBER_END_BOOTSTRAP)) {
+    if (is_new && !has_given_up_too_soon(exit) && (exit->end == MEMBER_END_OPTIONS || exit->end == MEMBER_END_BOOTSTRAP)) {
         server_excuse_exit(node, "the server refused to start as configured", exit->text);
         return true;
     }

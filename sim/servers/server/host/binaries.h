@@ -20,6 +20,7 @@ struct server_binary {
     char host_path[SERVER_PATH_MAX];
     const struct server_binaries *owner;
     bool is_in_image;
+    bool is_link; /* If `name` differs from that of `host_path`, a link has led there. */
     bool is_tool;
     char version[48];
     uint32_t go_minor; /* 23 for Go 1.23; 0 if unknown. */

@@ -107,6 +107,14 @@ void server_mounts_place(struct server_binaries *binaries, uint32_t mount_count,
         }
     }
     server_mounts_add(binaries, binary->path, binary->host_path);
+
+    /* A link starts its target under the link's name, by which one file may act as several programs. */
+    char *name = strrchr(binary->path, '/') + 1;
+    size_t room = sizeof binary->path - (size_t)(name - binary->path);
+    if (binary->is_link && strcmp(name, binary->name) != 0 && strlen(binary->name) < room) {
+        memcpy(name, binary->name, strlen(binary->name) + 1);
+        server_mounts_add(binaries, binary->path, binary->host_path);
+    }
     add_conda_libraries(binaries, binary);
     if (server_path_below(binary->path, "/usr/bin") || server_path_below(binary->path, "/usr/sbin")) {
         server_mounts_add(binaries, binary->path + strlen("/usr"), binary->host_path);

@@ -2,6 +2,7 @@
 #include "sim/world/ending/evidence/refusals.h"
 
 #include "sim/base/memory.h"
+#include "sim/check/client/other_clients.h"
 #include "sim/check/deferred.h"
 #include "sim/world/data/durations.h"
 #include "sim/world/ending/evidence/state.h"
@@ -64,7 +65,10 @@ static raft_term healthy_term(const struct sim_machine *client)
         /* A proxy may have exited without a fault. After healing, only the checker of watches reads through it, and
          * that checker decides what a failed read means. */
         sim_machine_number proxy = client->as_client.proxies[endpoint - 1];
-        if (proxy != 0 && (world->is_healed || !sim_machine_at(world, proxy)->is_alive)) {
+        enum check_proxy_state state = check_proxy_state_of(world->check, client->number, endpoint);
+        bool has_proxy = proxy != 0 || state != CHECK_NO_PROXY;
+        bool has_ended = state == CHECK_PROXY_ENDED || (proxy != 0 && !sim_machine_at(world, proxy)->is_alive);
+        if (has_proxy && (world->is_healed || has_ended)) {
             return 0;
         }
         endpoints |= ending_bit(endpoint);

@@ -56,6 +56,11 @@ void sim_served_starting(const struct sim_machine *member)
     }
 }
 
+uint64_t sim_served_start_ns(const struct sim_machine *member)
+{
+    return member->world->served->members[member->number].started_ns;
+}
+
 void sim_served_forced(const struct sim_machine *member)
 {
     struct sim_served *served = member->world->served;

@@ -26,6 +26,8 @@ bool sim_client_is_probe(const struct sim_world *world, uint32_t client);
 
 /* Call it before the machine's state changes for the start. */
 void sim_served_starting(const struct sim_machine *member);
+/* When its latest process started. */
+uint64_t sim_served_start_ns(const struct sim_machine *member);
 /* The scenario has made it continue alone. That is another cluster, although the id stays. */
 void sim_served_forced(const struct sim_machine *member);
 /* It starts on a backup that the scenario restored by hand. */
