@@ -3,7 +3,7 @@ local REDIS, SENTINEL = 6379, 26379
 
 local driver = {
   name = "redis",
-  setup = "faultline server --get redis",
+  install = "faultline server --get redis",
   programs = { "redis-server", "redis-cli" },
   version = { "redis-server", "--version" },
   -- Redis does not promise durability at failover. It is declared as a control: Faultline must find the loss.

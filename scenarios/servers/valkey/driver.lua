@@ -2,7 +2,7 @@
 local driver = require "redis_driver"
 
 driver.name = "valkey"
-driver.setup = "faultline server --get valkey"
+driver.install = "faultline server --get valkey"
 driver.programs = { "valkey-server", "valkey-cli" }
 driver.version = { "valkey-server", "--version" }
 
