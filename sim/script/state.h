@@ -111,6 +111,8 @@ void script_sources_release(struct script_sources *sources);
 /* Read what the files require later, as far as their text says: all that a run is made of is there
  * before it begins. What cannot be read is an error of the run that wants it. */
 void script_require_ahead(struct script_sources *sources);
+/* The one module that `require` finds in the program. It defines no global. */
+#define SCRIPT_GUARANTEES_MODULE "faultline.guarantees"
 /* Push the compiled chunk, or raise what does not compile. */
 void script_source_load(lua_State *lua, struct script_source *source);
 /* Run the chunk, in a coroutine of its own: an error leaves its stack to look at.

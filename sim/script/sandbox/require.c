@@ -122,7 +122,7 @@ static int call_require(lua_State *lua)
     lua_pushvalue(lua, 1);
     lua_pushboolean(lua, 0);
     lua_rawset(lua, lua_upvalueindex(1));
-    if (strcmp(name, "faultline.guarantees") == 0) {
+    if (strcmp(name, SCRIPT_GUARANTEES_MODULE) == 0) {
         lua_newtable(lua);
         script_module_open(lua, "guarantees");
     } else {
