@@ -80,7 +80,6 @@
 ---@class faultline.experiment_options
 ---@field source? string `source = nil`: citation of the published result
 ---@field grid? table<string, any[]> `grid = {}`: axes, { name = {…}, … }; run(c, p) and cluster(p) receive each combination
----@field trials? integer `trials = 100`: an older name of seeds, the runs per combination
 ---@field figure? faultline.figure_options|faultline.figure_options[] `figure = nil`: a figure or a list of figures
 
 ---@class faultline.figure_options
@@ -1544,7 +1543,7 @@ function begin_step(number) end
 ---@return string[]?
 function compared_systems() end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in core; "server" is its older name), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", "stable_leader" (PreVote and CheckQuorum), a driver's "delete", "cas", "leases", "replication", "failover", "crash", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in core), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", "stable_leader" (PreVote and CheckQuorum), a driver's "delete", "cas", "leases", "replication", "failover", "crash", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
 function offers(name) end
 
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"
@@ -1659,7 +1658,7 @@ function choose_evenly(name, list) end
 ---@return any
 function choose_in_turn(list) end
 
----`declare_param(name, {values=, unlisted=, list=, alias=, value_aliases=})`: return the text that --param gave, or nil, and refuse one that is not in `values`. Those in `unlisted` are accepted too, but the error does not suggest them. With `list`, the text may be several values with commas. `alias` is another name for the parameter, and `value_aliases[value]` one for a value
+---`declare_param(name, {values=, unlisted=, list=})`: return the text that --param gave, or nil, and refuse one that is not in `values`. Those in `unlisted` are accepted too, but the error does not suggest them. With `list`, the text may be several values with commas
 ---@return string?
 function declare_param(name, options) end
 

@@ -21,6 +21,7 @@ scenario "discovery: nobody starts before its size has registered" {
 }
 
 scenario "discovery: a token that is used up refuses the next one" {
+  intends = { "refused_start" },
   claims = { "bootstrap.all", "bootstrap.anew" },
   seeds = 50,
   cluster = { members = 4, start = "none" },
@@ -45,6 +46,7 @@ scenario "discovery: a token that is used up refuses the next one" {
 }
 
 scenario "discovery: a size that is missing or no number" {
+  intends = { "no_quorum", "refused_start" },
   claims = { "bootstrap.all" },
   seeds = 20,
   cluster = { members = 3, start = "none" },

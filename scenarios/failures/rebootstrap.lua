@@ -48,6 +48,7 @@ end
 for name, timing in pairs { ["at least as 5 times"] = { heartbeat = 300*ms, election = 900*ms },
                             ["is too long"] = { heartbeat = 1*s, election = 60*s } } do
   scenario("timeouts out of bounds: " .. name) {
+    intends = { "refused_start" },
     claims = { "bootstrap.all" },
     tags = { "bootstrap", "configuration" },
     seeds = 20,
@@ -147,6 +148,7 @@ scenario "power fails while the first log is written" {
 
 -- What a live etcd did (3.4, three members on one machine), case by case.
 scenario "as a live etcd: who serves, and which error" {
+  intends = { "refused_start" },
   claims = { "bootstrap.all", "bootstrap.anew", "bootstrap.hazard" },
   seeds = 50,
   cluster = { members = 3, start = "none", token = "tkn" },

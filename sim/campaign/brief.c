@@ -403,7 +403,9 @@ static void print_plain_exemptions(FILE *out, size_t weakened_count, uint64_t ex
                              exit_count == 1 ? "process exited" : "processes exited");
     }
     if (text[0] != '\0') {
-        fprintf(out, "exemptions: %s; -v says why\n", text);
+        char line[sizeof text + 32];
+        (void)snprintf(line, sizeof line, "exemptions: %s; -v says why", text);
+        sim_console_fill(out, 0, 2, line);
     }
 }
 

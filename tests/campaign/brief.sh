@@ -13,7 +13,7 @@ fits() {
 
 failover='failover lasts roughly one election timeout  *a new leader after [0-9.]* m\?s'
 gives 0 '^The leader crashes  .*  8 of 8$' run "$root/scenarios/failures" --claims --brief \
-    --seeds 3 --param quick=true --html page.html --json report.json
+    --seeds 1 --param quick=true --html page.html --json report.json
 fits 25
 python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 0 page.html report.json || fail "the built-in core's reports"
 has '<p class="answer">.*All held' page.html

@@ -71,9 +71,6 @@ while read -r command; do
 done <commands
 has 'Your first scenario' "$("$faultline" help manual)"
 has '^# Your first scenario' "$("$faultline" help getting-started)"
-for old_name in servers systems commands deployment assertions bug-reports; do
-    has '^# ' "$("$faultline" help $old_name)"
-done
 has '^# Report a bug' "$("$faultline" help bug-reports)"
 ends 2 help ../README
 

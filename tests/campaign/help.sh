@@ -34,10 +34,4 @@ for command in $commands; do
     cat brief options | tr -s ' ' >documented
     ! grep '^  -' full | tr -s ' ' | grep -vxFf documented || fail "$command: neither --brief nor help options has that"
 done
-
-# Earlier names work, and are not listed.
-for command in replay bench; do
-    gives 0 "^usage: " "$command" --against x --help
-    ! grep -q -- --against out || fail "$command lists --against"
-done
 finish

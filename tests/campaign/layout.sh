@@ -100,7 +100,7 @@ test_case "a CI log says what a pass has checked"
     export CI=true
     gives 0 "^checked: Raft's safety" run holds.lua --seeds 1
     gives 0 "^checked: Raft's safety" run --brief --seeds 1
-    gives 1 '^checkers: ' run fails.lua --seeds 1
+    gives 1 '^replay it with' run fails.lua --seeds 1
     lacks '^checked: '
 )
 
@@ -171,7 +171,6 @@ find "$root/sim" "$root/reports" \( -name '*.c' -o -name '*.lua' -o -name option
 lacks 'manual/[a-z-]*\.md' pointers
 sed -n 's/.*see faultline help \([a-z][a-z#-]*\).*/\1/p' pointers >topics
 has '^verdicts#' topics
-echo own-cluster >>topics
 while read -r topic; do
     gives 0 '/manual/[a-z-]*\.md$' help "${topic%#*}"
     case $topic in *#?*)

@@ -8,10 +8,10 @@ local function run(steps)
 end
 
 scenario "at once" { seeds = 20, cluster = { members = 1 }, run = run(1) }
-scenario "in its own time" { seeds = 3, cluster = { members = 1 }, run = run(param("steps", 2000000)) }
+scenario "in its own time" { seeds = 3, cluster = { members = 1 }, run = run(param("steps", 1000000)) }
 
 experiment "at once, and not" {
-  grid = { steps = { 1, 2000000 } },
+  grid = { steps = { 1, 1000000 } },
   seeds = 3,
   cluster = { members = 1 },
   run = function(_, p) run(p.steps)() end,

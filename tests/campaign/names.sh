@@ -25,8 +25,8 @@ exits 1 faultline run small.lua --seed 1
 # A printed replay line also works when the program is not on PATH.
 mkdir "my build"
 ln -s "$program" "my build/faultline"
-exits 1 env PATH=/nowhere "my build/faultline" run param.lua --seed 1 --param good=0
-exits 1 env PATH=/nowhere /bin/sh -c "$(grep -F ' replay ' "$work/said")"
+exits 1 env PATH=/nowhere CI=true "my build/faultline" run param.lua --seed 1 --param good=0
+exits 1 env PATH=/nowhere /bin/sh -c "$(grep -F ' replay param.lua ' "$work/said")"
 
 mkdir temporary
 for name in ./-x.lua "$(printf 'new\nline.lua')" 'back\slash.lua' "$(printf 'Gr\366.lua')"; do

@@ -122,7 +122,7 @@ def reports_of(case, folder):
     gate = "--against base.db --max-regression 10" if case.baseline else ""
     results = {
         "console": call(folder, f"{command} --json r.json --junit r.xml --html r.html --db r.db"),
-        "full": call(folder, command + ["-v"]),
+        "full": call(folder, f"{command} -v"),
         "github": call(folder, command, GITHUB_ACTIONS="true", GITHUB_STEP_SUMMARY="summary.md"),
         "stored": call(folder, f"report r.db {gate} -o stored.xml"),
     }

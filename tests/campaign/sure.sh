@@ -28,7 +28,7 @@ counts() {
 "$program" sweep draws.lua -o first >said
 has "too few runs to tell: expect mean" said
 "$program" sweep draws.lua -o first --until-sure 1000 --jobs 1 >said
-is "the end" "all expectations are decided" "$(tail -n 1 said)"
+has '^all expectations are decided$' said
 is "open rows" 0 "$(grep -c "too few runs to tell: " said || true)"
 # Of a row about two points both have more; who has no row keeps what it had.
 is "trials" "1,0,4 1,1,32 2,0,4 2,1,256 3,0,4 3,1,256 " "$(counts first)"
@@ -38,7 +38,7 @@ ends 0 report second/results.db -o second.json
 
 # The means are 3 and 2: a bound at their ratio stays open for ever.
 "$program" sweep draws.lua -o third --until-sure 100 --param most=1.5 >said || true
-is "the budget" 'undecided: "draws [around=2 wide=1]", "draws [around=3 wide=1]" after 100 seeds' "$(tail -n 1 said)"
+has '^undecided: "draws \[around=2 wide=1]", "draws \[around=3 wide=1]" after 100 seeds$' said
 is "trials within it" "2,1,100 3,1,100 " "$(counts third | tr ' ' '\n' | grep '^[23],1' | tr '\n' ' ')"
 for wrong in "" "--db x.db --shard 1/2" "-o x --until-sure 0"; do
     # shellcheck disable=SC2086 # The words of one call.

@@ -51,6 +51,6 @@ ends 0 replay grid.lua --seed 2 --scenario "squares, by side and sign [side=3 si
 ends 2 run grid.lua
 ends 2 sweep held.lua
 ends 2 sweep grid.lua -o "$here/held.lua/below"
-PATH=/nowhere ends 3 sweep grid.lua -o "$work/undrawn"
+exits 3 env PATH=/nowhere "$faultline" sweep grid.lua -o "$work/undrawn"
 grep -q "gnuplot" "$work/said" || is "without gnuplot" "its name" "$(cat "$work/said")"
 finish

@@ -40,13 +40,13 @@ ends 1 trace "$work/run.trace" "$work/other.trace" --kind role
 says "field time"
 
 # A run's page marks where it parts from another of its seed.
-ends 0 replay held.lua --seed 5 --html "$work/run.html" --against "$work/run.trace"
+ends 0 replay held.lua --seed 5 --html "$work/run.html" --compare "$work/run.trace"
 grep -q '"parted":{"other":"[^"]*run.trace"}' "$work/run.html" || is "a run against itself" "no parting" "one"
 ends 0 replay held.lua --seed 5 --until 2s --html "$work/run.html" --compare "$work/run.trace"
 grep -q '"parted":{"lines":\["","m' "$work/run.html" || is "a run that ends before" "a parting at its end" none
-ends 2 replay held.lua --seed 5 --html "$work/run.html" --against "$work/other.trace"
+ends 2 replay held.lua --seed 5 --html "$work/run.html" --compare "$work/other.trace"
 says "other.trace: found a run of seed 6, expected one of seed 5"
-ends 2 replay held.lua --seed 5 --against "$work/run.trace"
+ends 2 replay held.lua --seed 5 --compare "$work/run.trace"
 says "--compare requires --html"
 
 # Wherever a file ends too early, it says so.

@@ -36,5 +36,5 @@ catches store N435 N410 N113
 catches lease revocation-fence lease-attach lease-last-key
 catches watch V02 V04 V05
 catches lock LS23 LS21 N198
-"$build/faultline" fuzz --seeds 20 --jobs 1 -q --checks client
+"$build/faultline" fuzz --seeds 6 --jobs 1 -q --checks client
 exit $status

@@ -13,7 +13,7 @@ set -- "$build/faultline"
 . "$root/tests/helpers.sh"
 
 test_case "a voter that never heard of a promotion is exempt, and the report says so"
-gives 0 'progress exempted: a voter never applied the last change' run "$root/tests/check/unheard-promotion.lua"
+gives 0 'could not fully check recovery: a voter never applied the last change' run "$root/tests/check/unheard-promotion.lua"
 
 test_case "an intent applies to exactly the seeds that draw it"
 outage='expect(c:client():put("k", "v")); for i = 1, 2 do c[i]:crash(); c[i]:wipe() end'

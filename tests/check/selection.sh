@@ -30,7 +30,7 @@ gives 2 'found ""' run put.lua --checks ,
 gives 2 'client-side variant' run put.lua --checks client:vote
 gives 2 'adapter cannot run on' run put.lua --checks adapter
 gives 1 'are disabled: history' run put.lua --checks -history
-gives 1 'faultline replay .*--checks client' run put.lua --checks client --param fails=true
+CI=true gives 1 'faultline replay .*--checks client' run put.lua --checks client --param fails=true
 gives 0 '^steady .*\[timing; observes ' list --checks
 
 gives 0 held run put.lua --checks client --db a.db --json a.json --junit a.xml --html a.html

@@ -11,16 +11,17 @@ ln -s "$root/scenarios" .
 
 test_case "an exact name comes first, with or without its receiver"
 python3 - "$faultline" <<'END' >out || fail "another function comes first"
-import re, subprocess, sys
+import os, re, subprocess, sys
 def help_text(*words):
     return subprocess.run([sys.argv[1], "help", *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
 def first_function(topic):
     return re.match(r"functions:\n  ([\w:.]+)", help_text(topic))[1]
 written = set(re.findall(r"^  ([a-z][\w:.]*)", help_text("api").partition("\noptions of")[0], re.M))
 assert len(written) > 200
-for name in sorted(written):
+stride = 1 if os.environ.get("FAULTLINE_DEEP") == "1" else 10
+for name in sorted(written)[::stride]:
     assert first_function(name) == name, name
-for name in sorted({re.split("[:.]", name)[-1] for name in written} - written):
+for name in sorted({re.split("[:.]", name)[-1] for name in written} - written)[::stride]:
     assert re.split("[:.]", first_function(name))[-1] == name, name
 END
 

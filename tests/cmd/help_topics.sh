@@ -57,8 +57,8 @@ gives 0 'lease' help '"lease* OR (' NEAR
 gives 2 'found xyzzy, expected a command, a page, or a word' help xyzzy
 gives 2 'expected a page' help 'no-such-page#lease'
 
-test_case "a section that has moved is still found"
-gives 0 '^#* Nothing was checked' help 'campaigns#nothing-was-checked'
+test_case "an unknown section gets the list of its page's sections"
+gives 2 '^  #sharing-a-boot$' help 'campaigns#nothing-was-checked'
 
 test_case "a pipe gets a section's text, but a page's path and the whole API"
 gives 0 '^#* Nothing was checked' help verdicts#nothing-was-checked

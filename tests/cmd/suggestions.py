@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""suggestions.py PROGRAM: run every command that Faultline prints, for each kind of result, in both layouts.
+"""suggestions.py PROGRAM: run every command that Faultline prints, for each kind of result.
 
 The program is off PATH, under a relative path with a space. Each printed command goes to a shell as it is, and so do the
 commands that it prints in turn. A replay, an explanation or a reduction must meet the same failure. suggestions.sh has
 built the programs of inputs/ in the current folder.
+
+In CI, the console prints the commands of the default layout and the portable replay line. With -v, each command is portable.
+A deep test tries all three layouts on every result.
 """
 import json
 import os
@@ -38,15 +41,18 @@ class Result:
     statuses: dict = field(default_factory=dict)  # Of the commands that do not end like the first one.
     cheaper: dict = field(default_factory=dict)  # Options that only cut a command's work down, except in a deep test.
     before: str = "true"
+    layouts: tuple = ("CI",)
 
 
+LAYOUTS = ("default", "CI", "verbose")
 SERVER = "--server echo_driver.lua"
 RESULTS = [
-    Result("violation", "run results.lua --filter down --param 'word=is $late'", 1, r"the put is \$late", "replay explain shrink"),
+    Result("violation", "run results.lua --filter down --param 'word=is $late'", 1, r"the put is \$late", "replay explain shrink",
+           layouts=LAYOUTS),
     Result("violation on a server", f"run served.lua {SERVER}", 1, "another answer", "replay explain shrink",
            cheaper={"explain": "--runs 2"}),
     Result("bound", "run bound.lua", 1, "max of took", "replay explain"),
-    Result("estimate", "run results.lua --filter estimate", 1, "mean of drawn", "replay explain"),
+    Result("estimate", "run results.lua --filter estimate", 1, "mean of drawn", "replay explain", cheaper={"explain": "--runs 2"}),
     Result("objective", "run --cluster tight.lua --seeds 1 --filter 'leader loses'", 1, "write_gap", "sweep",
            cheaper={"sweep": "--seeds 1 --filter 100/1000", "explain": "--runs 1 --time 1us"}),
     Result("sometimes", "run never.lua", 1, "never true", "replay", {"replay": 0}),
@@ -55,7 +61,7 @@ RESULTS = [
     Result("difference in steps", f"run compare_steps.lua --seed 1 {SERVER} --server-binary ./new --base-binary ./base", 1,
            "wrong", "replay shrink"),
     Result("flaky test", "test --seeds 3 --known known.txt --seed-time 30s -- ./slow_sync", 1, "the sync was late",
-           "replay debug test", cheaper={"explain": "--runs 2"}),
+           "replay debug test", cheaper={"explain": "--runs 2", "shrink": "--time 1us"}),
     Result("not judged", "run results.lua --filter large", 3, "no .* succeeded", "replay"),
     Result("script error", "run results.lua --filter mistake", 2, "no_such_call", "replay"),
     Result("trial", "run steps.lua --exhaust crash", 0, "the script ends at line 4", "replay"),
@@ -98,7 +104,7 @@ def new_folder(name):
 def environment_for(layout):
     environment = {name: value for name, value in os.environ.items() if name != "CI"}
     folders = [folder for folder in os.environ["PATH"].split(":") if not Path(folder, "faultline").exists()]
-    return environment | {"PATH": ":".join(folders)} | ({"CI": "true"} if layout == "full" else {})
+    return environment | {"PATH": ":".join(folders)} | ({"CI": "true"} if layout == "CI" else {})
 
 
 def check_command(result, where, command, folder, environment):
@@ -141,8 +147,9 @@ def check_result(result, layout):
     folder, environment = new_folder(where), environment_for(layout)
     shell(result.before, folder, environment)
     name, rest = result.arguments.split(" ", 1)
-    has_reports = layout == "full" and name in ("run", "test") and result.witness
-    status, output = shell(f"{PROGRAM} {name} {'--junit r.xml --json r.json' if has_reports else ''} {rest}", folder, environment)
+    has_reports = layout == "CI" and name in ("run", "test") and result.witness
+    options = "--junit r.xml --json r.json" if has_reports else "-v" if layout == "verbose" and name in ("run", "test") else ""
+    status, output = shell(f"{PROGRAM} {name} {options} {rest}", folder, environment)
     if status != result.status:
         fail(where, f"found the status {status}, expected {result.status}", output)
 
@@ -152,6 +159,7 @@ def check_result(result, layout):
 
     waiting, done = printed_commands(output) + reported, set()
     while waiting:
+        waiting.sort(key=lambda line: line.endswith(" --native"))  # A native failure would replace `last`.
         command = waiting.pop(0)
         if command not in done:
             done.add(command)
@@ -164,7 +172,7 @@ def check_result(result, layout):
 
 
 def check_resumption():
-    folder, environment = new_folder("resumption"), environment_for("short")
+    folder, environment = new_folder("resumption"), environment_for("default")
     with subprocess.Popen(["../my tools/faultline", "fuzz", "--time", "1h", "--jobs", "1", "--db", "my runs.db"], cwd=folder,
                           env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as campaign:
         campaign.stdout.readline()  # The first line follows the plan, so the signal is caught.
@@ -185,8 +193,9 @@ def check_resumption():
 
 def check_examples():
     """The command that `init` suggests finds the flaw of its example."""
-    cheaper = {"cluster": "--filter stalls", "app": "--seeds 20 --jobs 1", "server": "--faults power_off --jobs 1"}
-    environment = environment_for("short")
+    cheaper = {"cluster": "--filter stalls", "app": "--scenario 'the holder is cut off' --jobs 1",
+               "replicated": "--filter 'with a driver' --param turns=true --jobs 1"}
+    environment = environment_for("default")
     environment["PATH"] = f"{WORK / 'my tools'}:{environment['PATH']}"
     for name, page in {"cluster": "production", "flaky": "flaky-tests", "app": "applications", "replicated": "drivers"}.items():
         init = f"faultline init --example {name}"
@@ -199,7 +208,9 @@ def check_examples():
             print(f"skipped: {command}: found no Go")
             continue
 
+        began = time.time()
         status, output = shell(f"{command} {'' if IS_DEEP else cheaper.get(name, '')}", folder, environment)
+        print(f"{init}: {time.time() - began:.1f} s")
         if status != 1 or not printed_commands(output):
             fail(init, f"{command}: found the status {status}, expected 1 and a next step", output)
 
@@ -207,8 +218,8 @@ def check_examples():
 def main(program, names):
     (WORK / "my tools").mkdir()
     (WORK / "my tools/faultline").symlink_to(program)
-    for result in RESULTS:
-        for layout in ("short", "full") if not names or result.name in names else ():
+    for result in (result for result in RESULTS if not names or result.name in names):
+        for layout in LAYOUTS if IS_DEEP else result.layouts:
             check_result(result, layout)
     if not names:
         check_resumption()

@@ -9,9 +9,9 @@ set -eu
 runs 0 'case.lua:1: warning: .*least' 'local pings = { every = 1*s + random() } c:client { keepalive = pings }'
 gives 0 'warning: .*least' replay case.lua --seed 1
 gives 0 warning run case.lua --seeds 20 --jobs 3
-[ "$(grep -c warning out)" = 1 ] || fail "the warning is repeated"
+[ "$(grep -c ': warning: ' out)" = 1 ] || fail "the warning is repeated"
 for options in 'every = 10*s' 'every = 1*s, least = 1*s' 'timeout = 1*s'; do
     runs 0 held "c:client { keepalive = { $options } }"
-    ! grep -q warning out || fail "$options gets a warning"
+    ! grep -q ': warning: ' out || fail "$options gets a warning"
 done
 finish

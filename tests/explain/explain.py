@@ -35,7 +35,7 @@ class Explain(unittest.TestCase):
 
     def explain(self, path, *options, target=()):
         """Runs the command that the first failure suggests."""
-        failure = self.call(1, "run", path, "--seeds", 1000, "--fail-fast", "--jobs", 1, *target)
+        failure = self.call(1, "run", path, "--seeds", 1000, "--fail-fast", "--jobs", 1, "-v", *target)
         self.words = shlex.split(re.search(r"^  \S+ explain (.*)", failure, re.M)[1])
         self.text = self.call(1, "explain", *self.words, "--json", self.work / "e.json", *options)
         return json.loads((self.work / "e.json").read_text())

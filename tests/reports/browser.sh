@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# test (slow, unsanitized): PROGRAM BUILD/tests/pages
+# test (slow, unsanitized): PROGRAM
 # browser.sh PROGRAM [FOLDER]: both pages in a real browser, light and dark: no error, no request to
 # anywhere, keys and links work, texts can be read. FOLDER is where pictures of them are left.
 set -eu
@@ -86,14 +86,20 @@ browse --virtual-time-budget=1000 --dump-dom "file://$work/asks.html" >dom
 "$program" replay case.lua --seed 1 --html run.html >said || [ $? = 1 ] || { cat said; exit 1; }
 "$program" run case.lua "$root/tests/campaign/held.lua" --seeds 2 --jobs 1 --html campaign.html >said || [ $? = 1 ] || { cat said; exit 1; }
 "$program" explain case.lua --seed 1 --runs 2 --html explain.html >said || [ $? = 1 ] || { cat said; exit 1; }
-"$program" run "$root/scenarios/failures" --param quick=true --jobs 1 --html modes.html >said || { cat said; exit 1; }
+"$program" run "$root/scenarios/failures" --param quick=true --seeds 2 --jobs 1 --html modes.html >said || { cat said; exit 1; }
+# The first two are pages of a run, and the others pages of a campaign, so each kind appears in both schemes.
 look explain light
-for page in run campaign modes; do
-    look "$page" light
-    look "$page" dark
-    if [ -n "$pictures" ]; then
-        mkdir -p "$pictures"
-        browse --window-size=1280,1600 --screenshot="$pictures/$page.png" "file://$work/$page.html" >/dev/null
-    fi
+look run dark
+look campaign dark
+look modes light
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    look run light
+    look campaign light
+    look modes dark
+fi
+
+for page in ${pictures:+run campaign modes}; do
+    mkdir -p "$pictures"
+    browse --window-size=1280,1600 --screenshot="$pictures/$page.png" "file://$work/$page.html" >/dev/null
 done
 exit "$failed"

@@ -79,7 +79,7 @@ done
 grep -v '^since' said >same
 # shellcheck disable=SC2086
 "$program" run kinds.lua -q $later --against first.db --against second.db --html run.html >said 2>/dev/null || true
-sed '1,/^since second.db/d' said | diff same - || fail "found this of run --against, expected what report says"
+sed '1,/^since second.db/d; /^[^ ]/,$d' said | diff same - || fail "found this of run --against, expected what report says"
 [ "$(grep -c 'class="trend"' run.html)" = "$(grep -c 'class="trend"' trend.html)" ] ||
     fail "found other lines in the page of run --against than in that of report"
 "$program" run kinds.lua --filter steady --seeds 2 --tap --against first.db >said || fail "found a failure of --tap"

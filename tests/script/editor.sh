@@ -4,7 +4,7 @@
 # What editors and readers are told of the language is true: scenarios/faultline.d.lua is
 # what `faultline help lua` writes, with a type for everything; scenarios/manual/reference.md
 # is `faultline help reference`, and every error code is in the manual; every option that a table takes is in `faultline help
-# api`, and the scenarios pass luacheck where it is installed. REWRITE=1 writes the
+# api`, and in a deep test the scenarios pass luacheck. REWRITE=1 writes the
 # definitions anew.
 set -eu
 program=$1
@@ -56,7 +56,7 @@ fi
     echo 'end }'
 } >"$work/defaults.lua"
 [ "$(wc -l <"$work/defaults.lua")" -gt 100 ] || { echo "faultline help api: found too few defaults"; failed=1; }
-"$program" run "$work/defaults.lua" --jobs 1 >"$work/said" 2>&1 && ! grep warning: "$work/said" ||
+"$program" run "$work/defaults.lua" --jobs 1 >"$work/said" 2>&1 && ! grep ': warning: ' "$work/said" ||
     { cat "$work/said"; echo "faultline help api: a default cannot be typed"; failed=1; }
 
 # A key that no table has: the message names those it has.
@@ -116,7 +116,8 @@ member_clock|c[1]:clock { zzz = 1 }
 CALLS
 check nemesis 'run = function(c) c:nemesis { zzz = 1, during = 1 } end'
 
-if command -v luacheck >/dev/null; then
+# The linter checks the files that a commit changes.
+if [ "${FAULTLINE_DEEP:-}" = 1 ] && command -v luacheck >/dev/null; then
     cd "$root"
     luacheck -q tests/script/language.lua scenarios/examples scenarios/swarm scenarios/research tests/core/regressions || failed=1
     luacheck -q --only 1 -- scenarios || failed=1

@@ -5,15 +5,16 @@
 set -eu
 # shellcheck source=tests/campaign/exhaust/common.sh
 . "$(dirname "$0")/common.sh"
+export CI=true # The output then has the portable replay line.
 
 digests() { sqlite3 "$1" 'SELECT seed, verdict, digest FROM run WHERE scenario = 1 ORDER BY seed' | cksum; }
 campaign() {
     wanted=$1
     shift
-    explores "$wanted" refuses crash,power_off --seeds 7..8 "$@"
+    explores "$wanted" refuses crash --seeds 7..8 "$@"
 }
 
-campaign 1 --db whole.db --html r.html --junit r.xml --jobs 2
+campaign 1 --db whole.db --html r.html --junit r.xml --jobs 2 -v
 whole=$(steps s)
 sed -n '/^new findings/{n;p;}' out >known
 shows "each seed has its own steps" 's["total"] == 34 and {x["seed"] for x in w} == {7, 8}'
@@ -43,7 +44,7 @@ for shard in 1 2; do
 done
 gives 1 '' merge 1.db 2.db -o merged.db --json merged.json
 is "the map of merged shards" "$whole" "$(steps s merged.json)"
-explores 1 refuses crash,power_off --seed 9 --db other.db
+explores 1 refuses crash --seed 9 --db other.db
 gives 2 'other seeds or steps' merge whole.db other.db -o mixed.db
 
 explores 3 sound crash --shard 1/1000
@@ -62,5 +63,6 @@ has 'never reached step 999 of m1'
 gives 2 'one fault' replay "$scenario" --seed 1 --exhaust crash
 sed -i 's/^  name = "store",/& tolerates = { power_loss = false },/' driver.lua
 explores 2 no-sync power_off
+write_scenario 'c:await_healthy(); c:explore(); c:client():put("k", "v"); c:explore(false)'
 explores 0 no-sync all
 finish

@@ -8,8 +8,9 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 . "$root/tests/helpers.sh"
 procedures=$root/scenarios/procedures
 
-gives 0 '12 held, 0 did not' run "$procedures" --exhaust all
+gives 0 '12 held, 0 did not' run "$procedures" --exhaust power_off
 is "scenarios that survived every step" 12 "$(grep -c '^ *\([1-9][0-9]*\) of \1 steps survived' out)"
+gives 0 '2 held, 0 did not' run "$procedures/first-start.lua" --exhaust all
 gives 0 ' \([1-9][0-9]*\) of \1 steps of recoveries survived' run "$procedures" --filter 'single member' \
     --exhaust crash,power_off,twice
 # What a restart finds after a failed sync is not durable yet. A request can wait out a forced restart.
@@ -31,6 +32,6 @@ gives 1 'failed: power_off of m1' run lies.lua --exhaust power_off --checks clie
 
 mkdir faultline
 cp "$root/sim/world/guest/core.h" faultline
-"$2" -shared -fPIC -O1 -I. -o paxos.so "$root/scenarios/cores/paxos/paxos.c"
+"$2" -shared -fPIC -I. -o paxos.so "$root/scenarios/cores/paxos/paxos.c"
 gives 0 '2 held, 0 did not' run "$procedures/first-start.lua" --core ./paxos.so --exhaust all
 finish

@@ -8,7 +8,9 @@ set -eu
 procedures=$root/scenarios/procedures
 
 on_etcd 0 '12 held' run "$procedures"
-on_etcd 1 '^  #22340' run "$procedures" --filter receives --exhaust power_off --fail-fast
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then # This search tries many steps of a whole cluster.
+    on_etcd 1 '^  #22340' run "$procedures" --filter receives --exhaust power_off --fail-fast
+fi
 case $("$etcd" --version) in
 *'Version: 3.4.23'*) on_etcd 1 '^  #17780' run "$procedures" --filter compacted --exhaust crash ;;
 *) on_etcd 0 'steps survived (' run "$procedures" --filter compacted --exhaust crash ;;

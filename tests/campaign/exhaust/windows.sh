@@ -11,8 +11,10 @@ shows "a sound server survives every step" 's["total"] == s["survived"] == 17 an
 has '17 of 17 steps survived'
 explores 0 sound crash
 shows "a sync leaves what a crash before it would" 's["merged"] >= 5 and s["tried"] + s["merged"] == s["total"]'
-explores 0 sound crash,disk_error,twice
-shows "it survives every step of each recovery" 's["recoveries"]["total"] == s["recoveries"]["survived"] > 100'
+if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    explores 0 sound crash,disk_error,twice
+    shows "it survives every step of each recovery" 's["recoveries"]["total"] == s["recoveries"]["survived"] > 100'
+fi
 
 for name in refuses hangs; do
     explores 1 $name crash
@@ -22,19 +24,6 @@ for name in refuses hangs; do
     is "the calling functions" 'save < bootstrap < main' "$(steps 'w[0]["from"]["caller"]')"
 done
 
-# needs FLAW HARMLESS FATAL
-needs() {
-    explores 0 "$1" "$2"
-    explores 1 "$1" "$3"
-    shows "$1 loses an acknowledged write" 'w and all(x["signature"].startswith(("durability", "history")) for x in w)'
-}
-needs no-sync crash power_off
-needs no-sync disk_full blackout
-needs ignores-write crash,power_off disk_full
-needs ignores-sync crash,disk_full disk_error
-needs ignores-write crash disk_error
-needs ignores-directory crash disk_error
-needs rewrites crash,power_off crash,twice
 explores 1 early-reply crash
 is "a reply before the first change opens the window" "fsync rename" "$(steps 'w[0]["from"]["call"] + " " + w[0]["to"]["call"]')"
 
@@ -43,12 +32,33 @@ has '[1-9][0-9]* steps survived'
 explores 3 in-memory crash
 has 'found no step'
 
+# From here on, only the steps of one write are explored. The flaw `rewrites` needs the write before it.
+one_write='c:await_healthy(); local cli = c:client(); cli:put("first1", "1"); c:explore(); cli:put("k", "v"); c:explore(false)'
+write_scenario "$one_write"
+explores 0 sound crash,disk_error,twice
+shows "it survives every step of the recoveries from one write" 's["recoveries"]["total"] == s["recoveries"]["survived"] > 0'
+
+# needs FLAW HARMLESS FATAL
+needs() {
+    [ -z "$2" ] || explores 0 "$1" "$2"
+    explores 1 "$1" "$3"
+    shows "$1 loses an acknowledged write" 'w and all(x["signature"].startswith(("durability", "history")) for x in w)'
+}
+needs no-sync crash power_off
+needs no-sync disk_full blackout
+needs ignores-write crash,power_off disk_full
+needs ignores-sync crash,disk_full disk_error
+needs ignores-write '' disk_error
+needs ignores-directory crash disk_error
+needs rewrites crash,power_off crash,twice
+
 # A documented wipe is the remedy for a failed bootstrap, and for nothing else.
 sed -i 's/^  name = "store",/& tolerates = { interrupted_bootstrap = false },/' driver.lua
+explores 1 early-reply crash
+scenario=$root/scenarios/procedures/first-start.lua
 explores 0 refuses crash
 shows "the steps that need a wipe" 's["needed_wipe"] == 5 and w[0]["result"] == "needed a wipe"'
 has 'wiped and repeated'
-explores 1 early-reply crash
 write_scenario 'c:await_healthy(); expect(c:client():put("k", "v")); c[1]:crash(); c[1]:disk { file = "/id", remove = true }
     c[1]:disk { file = "/peers", remove = true }; c:explore(); c[1]:restart(); c:await_healthy()'
 explores 1 hangs crash
@@ -57,8 +67,8 @@ cp "$here/store_driver.lua" driver.lua
 
 write_scenario 'c:await_healthy(); local cli = c:client { timeout = 1 }; expect(cli:put("k", "v")); expect(cli:get("k") == "v")'
 explores 0 sound crash,power_off
-has 'expect exempted: the script failed after the fault, and ended at case.lua:1'
-explores 1 no-sync power_off
+has "could not fully check the scenario's own assertions: the script failed after the fault, and ended at case.lua:1"
+explores 1 no-sync power_off --fail-fast
 explores 1 dies-later crash
 shows "a failure some seconds after a script that ended early" 'any("new to k" in x["to"]["subject"] for x in w)'
 sed -i 's/ run = /checks = { expect = true }, &/' case.lua

@@ -39,11 +39,11 @@ return d
 END
 }
 
-# starts RULE CAUSE: the first two lines of the failure in `out` match these.
+# starts RULE CAUSE: a line of `out` names that rule, and the next one that cause.
 starts() {
-    grep -A 2 '^scenario "\|^FAILS' out | tail -n 2 | sed 's/^ *//' >first
-    sed -n 1p first | grep -q "^$1" || fail "the first line is $(sed -n 1p first)"
-    sed -n 2p first | grep -q "^likely cause: $2" || fail "the second line is $(sed -n 2p first)"
+    has "^ *$1"
+    grep -m 1 -A 1 "^ *$1" out | tail -n 1 >next
+    has "^ *likely cause: $2" next
 }
 
 test_case 'an undeclared status'

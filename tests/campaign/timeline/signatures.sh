@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # test: PROGRAM CC
-# signatures.sh PROGRAM CC: a crash's signature has its error, and the signatures of 0.3.0 still match.
+# signatures.sh PROGRAM CC: a crash's signature has its error, and no other line of the log.
 set -eu
 # shellcheck source=tests/campaign/timeline/common.sh
 . "$(dirname "$0")/common.sh"
@@ -14,7 +14,7 @@ $(cat)
 ]]
 c:exec({ 'member', 'write', '/data/script', script }, { on = c[1] })
 sleep(10)"
-    on_member 1 violated run case.lua --json report.json
+    on_member 1 violated run case.lua --json report.json -v
 }
 
 # is_accepted_by SIGNATURE: with this line in --known, the last run is a known finding.
@@ -34,8 +34,11 @@ exit
 END
 has "^  .scenario: .*] $exited exit status N after: ERROR: cannot open raft.db: invalid database\$"
 
-test_case "an older signature, with the last line, still matches"
-is_accepted_by "$exited exit status N after: goodbye"
+is_accepted_by "$exited exit status N after: ERROR: cannot open raft.db: invalid database"
+
+test_case "a signature with the last line accepts nothing"
+echo "$exited exit status N after: goodbye" >known.txt
+on_member 1 '^new findings' run case.lua --known known.txt
 
 test_case "an error that the server survived is not its exit's message"
 member_follows <<END
@@ -59,17 +62,12 @@ abort
 END
 has "^  .scenario: .*] $exited signal 6 after: # Unrecoverable error: corrupted nodes.conf \\[at follow_script"
 has ' m1  *log: # Unrecoverable error: corrupted nodes.conf '
-frame=$(sed -n 's/^  .scenario: .*] assertion: .* \(\[at .*\)/\1/p' out)
 
 test_case "the report keeps the log around the error and at its end"
 has 's loading"' report.json
 has 's # Unrecoverable error' report.json
 has '"… lines left out: 1[0-9][0-9]"' report.json
 has 's the end"' report.json
-
-test_case "older signatures of that crash, with only its frame or last line, still match"
-is_accepted_by "$exited signal 6 $frame"
-is_accepted_by "$exited signal 6 after: the end"
 
 test_case "the message of a stack trace is quoted, and not its last address"
 member_follows <<END
@@ -81,7 +79,6 @@ abort
 END
 has "^  .scenario: .*] $exited signal 6 after: F.* log.cc:N] slot N has another command"
 has ' m1  *log: F0101 .* slot 7 has another command'
-is_accepted_by "$exited signal 6 $frame"
 
 test_case "so is a plain line before the frames of backtrace_symbols"
 member_follows <<END

@@ -9,12 +9,12 @@ set -eu
 shows_failure() {
     has '^not judged: .*unsupported system call (msgget).*emulation.s$'
     has '^unconfirmed failure: expect: case.lua:2: .*the answer is 42'
-    has '^at 2\.[0-9]*s of simulated time'
     has 'print("about to check")'
 }
 write_case 'c:exec({ "member", "unsupported" }, { on = c[1] }); sleep(2); print("about to check"); expect(41 == 42, "the answer is 42")'
-on_member 3 'not judged' run case.lua --db 1.db --json 1.json --junit 1.xml --html 1.html
+on_member 3 'not judged' run case.lua --db 1.db --json 1.json --junit 1.xml --html 1.html -v
 shows_failure
+has '^at 2\.[0-9]*s of simulated time'
 for file in 1.json 1.xml 1.html; do
     has 'unconfirmed failure: expect: case.lua:2' $file
     has 'note: about to check' $file

@@ -35,7 +35,7 @@ test_case "a line for a finding without a cause accepts none that has one"
 printf '[cause: none] history: *\n[cause: none] durability: *\n' >none.txt
 gives 1 '^new findings' report early.db --known none.txt -o report.json
 echo 'scenario "s" { seeds = 1, run = function(c) c:await_healthy(); expect(false) end }' >case.lua
-gives 1 '^  \[scenario: s\] \[cause: none\] expect: ' run case.lua --server driver.lua --server-args rpc
+gives 1 '^  \[scenario: s\] \[cause: none\] expect: ' run case.lua --server driver.lua --server-args rpc -v
 grep '^ *\[scenario: ' out >own.txt
 gives 0 '1 known' run case.lua --server driver.lua --server-args rpc --known own.txt
 

@@ -79,7 +79,7 @@ a manifest             | path | MODE-pods.yaml | --images ticket.tar --param dur
 the fuzzer of drivers  | none | -        | --server kv_driver.lua --server-binary MODE/kv --param duration=10'
 
 commands='file pair live | run INPUT --seeds 1 --jobs 1
-file pair LIVE path none | fuzz INPUT --seeds 2 --jobs 1
+file pair LIVE path none | fuzz INPUT --seeds 2 --fail-fast --jobs 1
 file pair LIVE | sweep SWEEP --seeds 1 --jobs 1
 file pair LIVE path | replay INPUT --seed 1
 file pair path | explain INPUT --seed 1 --runs 1 --time 1us --jobs 1
@@ -113,6 +113,8 @@ echo "$targets" | while IFS='|' read -r target kind input options; do
     echo "$commands" | while IFS='|' read -r kinds command; do
         case " $kinds" in *" $kind "*) ;; *) continue ;; esac
         for mode in sound broken; do
+            # These commands start from a run of `replay`, whose own row shows that a sound input holds.
+            case "${FAULTLINE_DEEP:-}$mode$command" in 'sound explain'* | 'sound shrink'*) [ "$input" = store ] || continue ;; esac
             test_case "$(trim "$target"), $mode"
             eval "set -- $(echo "$command $options" | sed "s/INPUT/$file/; s/SWEEP/$input-sweep.lua/; s/MODE/$mode/g")"
             expect_verdict $mode "$@" </dev/null
@@ -136,7 +138,7 @@ ends 1 run app.lua --program ./ticket --exhaust crash --seeds 1 --jobs 1 --param
 test_case "applications without a server hold under each default fault"
 for count in 1 2; do
     inputs several "for _ = 1, $count do local app = c:app { 'ticket' }; app:on('^issued', function() end) end; sleep(20*s)"
-    gives 0 '^faults injected' fuzz several.lua --program ./ticket --seeds 25 --jobs 1
+    gives 0 '^faults injected' fuzz several.lua --program ./ticket --seeds $((count * 5)) --jobs 1 -v
 done
 for kind in crash power_off pause slow skew isolate partition cut disk_stall; do
     has "^faults injected:.* $kind\(,\|;\|$\)"

@@ -41,29 +41,7 @@ prints 0 '^A known failure' "$tap\\n    not ok 1 - old\\nnot ok 1 - parent\\nnot
 prints 1 '^new fails' "$tap\\nnot ok 1 - old\\nnot ok 2 - new\\n$summary" 1
 prints 3 'without a name' "$tap\\nnot ok 1 - old\\nnot ok 2 - old\\n$summary" 1
 
-test_case "an entry of 0.9.0 accepts one test of unittest"
-cat >test_lease.py <<'END'
-import unittest
-class Lease(unittest.TestCase):
-    def test_a(self): self.fail("ended early")
-    def test_b(self): self.fail("ended late")
-    def test_c(self): self.test_a()
-END
-set -- --known known.txt -- /usr/bin/python3 -m unittest
-echo "$exited AssertionError: ended early [at test_lease.py:3]" >known.txt
-once 0 'write .*test_lease.Lease.test_a failed' "$@" -k test_a -k test_retries
-once 1 'test_b fails' "$@" -k test_a -k test_b
-once 1 'test_c fails' "$@" -k test_a -k test_c
-echo "$exited AssertionError: ended late [at test_lease.py:4]" >>known.txt
-once 0 '^A known failure' "$@" -k test_a -k test_b
-
-node --test-reporter=tap -e 0 2>/dev/null || skip "the last cases need Node.js 20"
+node --test-reporter=tap -e 0 2>/dev/null || skip "the last case needs Node.js 20"
 test_case "Node.js exits with 0 after a failure, before its summary"
 once 1 '^elects fails' -- node --test-reporter=spec exit.test.js
-
-test_case "an entry of 0.9.0 accepts the only failure of Node.js"
-cp "$root/tests/cmd/suites/runners/store.test.js" .
-echo "$exited exit status N after: # duration_ms *" >known.txt
-once 0 '^A known failure' --env MODE=known --known known.txt -- node --test-reporter=tap store.test.js
-once 1 '^issue202 fails' --env MODE=new --known known.txt -- node --test-reporter=tap store.test.js
 finish

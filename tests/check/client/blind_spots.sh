@@ -16,7 +16,7 @@ case $("$etcd" --version) in
 *) verdict 1 '^lease: lease renewed after its revocation' 'a lease is renewed after its revocation' ;;
 esac
 verdict 0 '1 held' 'a lease is looked up through renewals and an election'
-verdict 0 'exempted: the final reads left out a learner' 'a learner refuses every token'
+verdict 0 'could not fully check .*: the final reads left out a learner' 'a learner refuses every token'
 strict 'a watch is cancelled without a connection'
 verdict 1 'the second watch works' 'a second watch follows the expiry of a token'
 strict 'a second watch follows the expiry of a token' --param keep=false

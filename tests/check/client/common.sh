@@ -13,5 +13,5 @@ verdict() {
 # strict SCENARIO [ARGUMENT…]: it holds, and no checker was exempted.
 strict() {
     verdict 0 '1 held' "$@"
-    ! grep -q 'exempted' out || fail "$1: $(grep exempted out)"
+    lacks 'exempted\|could not fully check'
 }

@@ -20,7 +20,7 @@ on_replicas() {
 
 strict() {
     on_replicas 0 '1 held' "$@"
-    ! grep -q exempted out || fail "$*: $(grep exempted out)"
+    lacks 'could not fully check'
 }
 
 strict 'c:app { "sleep", "100" }; c:exec({ "sh", "-c", "echo >/tmp/note" }, { on = c[1] }); c:http("POST", "http://m1:80/")'
@@ -34,7 +34,7 @@ on_replicas 1 '^store: members disagree' 'c:app { "sleep", "1000" }' --param dro
 
 strict '' --server-args=--any
 on_replicas 1 '^store: members disagree: key "k" has no value on m2, but "v" on m' '' --server-args=--any --param drop=true
-on_replicas 0 'store exempted: the final reads may have missed the copy on m2, m3' '' --server-args=--first --param drop=true
+on_replicas 0 'could not fully check equal replicas: the final reads may have missed the copy on m2, m3' '' --server-args=--first --param drop=true
 
 test_case "--exhaust counts steps apart after which a copy was not read"
 on_replicas 0 '0 of [1-9][0-9]* steps survived, [1-9][0-9]* ended with a copy unread' 'c:explore(c[3]); c:client():put("j", "v")' \

@@ -249,7 +249,7 @@ scenario "a second watcher behind the proxy" {
     end)
     c:client { endpoints = "m1:23790", reconnect = 1*s, timeout = 3*s }:watch("k")
     sleep(param("wait", 6)*s)
-    c[1]:slow(50) -- The proxy retries without a pause, as often as its processor allows.
+    c[1]:slow(500) -- The proxy retries without a pause, as often as its processor allows.
     c:client { endpoints = "m1:23790", reconnect = 1*s, timeout = 3*s }:watch("k")
     expect(c:client():put("k", "v"))
   end,

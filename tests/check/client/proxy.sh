@@ -25,9 +25,11 @@ for fault in '' 'proxy:pause()' 'c[1]:crash() sleep(200*s)' \
     'for _, m in ipairs(c:members()) do c:cut(proxy, m) c:cut(m, proxy) end
      eventually(function() return c:client():put("k", "2") end) sleep(130*s)'; do
     for endpoints in m1:2379 $all; do
+        # Only the crash treats the two lists differently.
+        case "${FAULTLINE_DEEP:-}$endpoints $fault" in "$all "*crash*) ;; "$all "*) continue ;; esac
         watch_through "$endpoints" "$fault"
         on_etcd 0 ' 1 held' run case.lua
-        lacks 'watch exempted'
+        lacks 'could not fully check[^:]* watches'
     done
 done
 
@@ -40,13 +42,15 @@ watch_through m1:2379 'eventually(function() return c:remove_member(c[1]) end)'
 on_etcd 0 "a watch's proxy used only members that are gone" run case.lua
 watch_through $all 'eventually(function() return c:remove_member(c[1]) end)'
 on_etcd 0 ' 1 held' run case.lua
-lacks 'watch exempted'
+lacks 'could not fully check[^:]* watches'
 
 # Each stall is etcd#19296: the member refuses the proxy's expired token.
 # stalls_after FAULT LAST: LAST runs once the write is due.
 stalls_after() {
     cat >case.lua <<END
-scenario "stall" { seeds = 1, cluster = { auth = true, auth_token = "jwt", auth_ttl = 3*s }, run = function(c)
+-- The proxy retries without a pause, as often as the network allows.
+scenario "stall" { seeds = 1, cluster = { auth = true, auth_token = "jwt", auth_ttl = 3*s }, network = { latency = 40*ms },
+  run = function(c)
   c:await_healthy()
   local proxy = c:app { "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790",
     "--data-dir=/tmp/p" }

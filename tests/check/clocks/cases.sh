@@ -19,7 +19,7 @@ on_core() {
         test_case "the leader's fast clock is an exemption, with $checks"
         write_script "$expiry leader:clock { drift = 0.5 } c:client():watch('k')
           local lease = c:client():grant(10) c:client():put('k', 'v', { lease = lease }) sleep(12)"
-        gives 0 'lease exempted: a lease ran on a fast clock' run script.lua --checks $checks
+        gives 0 'could not fully check leases: a lease ran on a fast clock' run script.lua --checks $checks
     done
 
     test_case "a follower's fast clock excuses nothing, and a slow one needs no exemption"
@@ -33,7 +33,7 @@ on_core() {
     write_script "local old = c:await_leader() local lease = c:client { endpoints = old, timeout = 0.3 }:grant(10)
       old:clock { drift = -0.7 } c:isolate(old) for _ = 1, 30 do lease:keepalive() sleep(0.2) end
       old:clock { drift = 0 } sleep(12)" 'cluster = { lease_fencing = false },'
-    gives 0 'lease exempted: a deposed leader with a slow clock' run script.lua --seeds 5 --jobs 1
+    gives 0 'could not fully check leases: a deposed leader with a slow clock' run script.lua --seeds 5 --jobs 1
 
     test_case "a frozen clock delays a follower's timeouts"
     write_script "c:await_healthy() local m = c:followers()[1] local cli = c:client { endpoints = m, timeout = 60 }
@@ -44,7 +44,7 @@ on_core() {
     lock='c:await_healthy() local a = c:client() for _, m in ipairs(c:members()) do m:clock { drift = 0 } end
       a:clock { drift = param("drift", 0) } a:lock("l", { lease = a:grant(10) }) c:client():lock("l")'
     write_script "$lock" 'clock = { drift = 0.1 },'
-    gives 0 'lock exempted: a lock.s holder allows' run script.lua --param drift=-0.15
+    gives 0 'could not fully check locks: a lock.s holder allows' run script.lua --param drift=-0.15
     gives 1 'two holders' run script.lua --param drift=-0.4
     gives 0 '1 held' run script.lua
     lacks 'exempted\|could not fully check'

@@ -43,7 +43,7 @@ case("a pause that replaces the turn's stays", function(c, leader, absent, pivot
   absent:pause()
   c:turn(c:members(), { steps = 0 })
   expect(absent.paused)
-end)
+end, { intends = { "idle_fault" } })
 
 for _, how in ipairs { "c:hold", "c:inject" } do
   case("a link that " .. how .. " holds stays held", function(c, leader, victim, other)

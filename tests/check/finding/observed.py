@@ -2,6 +2,7 @@
 """observed.py PROGRAM: a timeline says only what its run's trace shows, and includes the evidence for its failure."""
 
 import json
+import os
 import random
 import re
 import subprocess
@@ -13,6 +14,7 @@ from pathlib import Path
 PROGRAM = Path(sys.argv.pop(1)).resolve()
 CASES = Path(__file__).resolve().parent / "cases"
 SCENARIOS = CASES.parents[3] / "scenarios"
+SCALE = 4 if os.environ.get("FAULTLINE_DEEP") == "1" else 1  # Of the numbers of random scenarios.
 MEMBERS = ["m1", "m2", "m3", "m4"]
 
 
@@ -269,7 +271,7 @@ class Property(Base):
         return bool(end)
 
     def test_the_view_of_a_script_has_each_fault_of_the_trace_and_no_other(self):
-        bodies = {f"s{seed}": random_body(random.Random(seed)) for seed in range(30)}
+        bodies = {f"s{seed}": random_body(random.Random(seed)) for seed in range(10 * SCALE)}
         path = self.write(bodies, "cluster = { members = 4 },")
         for name, failure in self.failures(path, "--seed", 1).items():
             trace = Trace(self.call(1, "replay", path, "--scenario", name, "--seed", 1, "-v"))
@@ -287,7 +289,7 @@ class Property(Base):
                 self.assertLessEqual(ends, {event[0] for event in trace.events if event[2] in ("heal", "release")})
 
     def test_each_time_and_state_of_a_selection_agrees_with_the_trace(self):
-        bodies = {f"s{seed}": random_body(random.Random(seed)) for seed in range(80)}
+        bodies = {f"s{seed}": random_body(random.Random(seed)) for seed in range(25 * SCALE)}
         options = "cluster = { members = 4 }, tags = { 'swarm' },"
         failures = self.failures(self.write(bodies, options), "--seed", 1)
         self.assertEqual(len(bodies), len(failures))
@@ -305,7 +307,7 @@ class Property(Base):
             for row in rows:
                 with self.subTest(body=bodies[name], row=row):
                     end_count += self.check_row(trace, row, failure["time_ns"])
-        self.assertGreater(end_count, 30)
+        self.assertGreater(end_count, 9 * SCALE)
 
 
 unittest.main()

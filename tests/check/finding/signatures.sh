@@ -17,7 +17,7 @@ long=$(printf '%0700d' 0 | tr 0 z)
 for kind in expect assertion exit; do
     for prefix in "after recovery;" "failed; note:" "failed [at" "$long"; do
         test_case "$kind: messages that differ after $(printf %.20s "$prefix")"
-        with_message "$prefix peer 1 timed out" 1 '^new findings'
+        with_message "$prefix peer 1 timed out" 1 '^new findings' -v
         sed -n '/^new findings/{n;p;}' out >known
         with_message "$prefix peer 22 timed out" 0 ' 1 known' --known known
         with_message "$prefix an entry was lost" 1 '^new findings' --known known --db other.db

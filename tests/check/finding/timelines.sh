@@ -6,7 +6,7 @@ set -eu
 # shellcheck source=tests/check/finding/common.sh
 . "$(dirname "$0")/common.sh"
 
-gives 1 '0 held, 6 did not' run "$here/witnesses.lua" --server "$here/driver.lua" --jobs 1 --json run.json --db run.db
+gives 1 '0 held, 6 did not' run "$here/witnesses.lua" --server "$here/driver.lua" --jobs 1 --json run.json --db run.db -v
 
 test_case "the printed operations alone are not linearizable"
 python3 "$here/recheck.py" run.json >rechecked || fail "a timeline lacks part of its witness"

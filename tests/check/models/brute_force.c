@@ -2,7 +2,7 @@
  * level with a search over executions that knows nothing of dependencies or cycles. FAULTLINE_DEEP=1: 20 times as
  * many. */
 /* SPDX-License-Identifier: Apache-2.0 */
-/* test (slow): BUILD/tests/txn_brute_force 10000 */
+/* test (slow): BUILD/tests/txn_brute_force 4000 */
 #include "sim/base/random.h"
 #include "sim/check/models/models.h"
 

@@ -1,7 +1,7 @@
 /* txn_fuzz COUNT: histories of every model, as EDN and JSON. Whole, they hold. Damaged, they get a verdict or an
  * error with a line of the file; nothing crashes or hangs. FAULTLINE_DEEP=1: 20 times as many. */
 /* SPDX-License-Identifier: Apache-2.0 */
-/* test (slow): BUILD/tests/txn_fuzz 6000 */
+/* test (slow): BUILD/tests/txn_fuzz 2000 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/memory.h"
 #include "sim/base/random.h"

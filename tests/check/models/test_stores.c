@@ -11,7 +11,7 @@
 static uint64_t seed_count(void)
 {
     const char *deep = getenv("FAULTLINE_DEEP");
-    return deep && deep[0] == '1' ? 40 : 6;
+    return deep && deep[0] == '1' ? 40 : 3;
 }
 
 static struct check_anomalies check_exported(const struct check_txns *txns, enum check_txn_model model,

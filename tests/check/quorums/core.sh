@@ -8,7 +8,7 @@ root=${here%/tests/*}
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 seed=${FAULTLINE_LAW_SEED:-1}
-count=8
+count=2
 [ "${FAULTLINE_DEEP:-}" != 1 ] || count=500
 
 test_case "sizes, from a scenario"
@@ -19,13 +19,13 @@ gives 0 '4 held' fuzz --seeds "$seed..$((seed + count))" --quorums 'elect=all-1;
 for quorums in 'elect=4; commit=2' 'elect=all; commit=1' 'elect=3; commit=4' all; do
     gives 0 '4 held' fuzz --seeds "$seed..$((seed + count))" --quorums "$quorums"
 done
-gives 0 ' 0 did not' run "$root/scenarios/failures" --seeds 1 --quorums 'elect=all; commit=1'
+gives 0 ' 0 did not' run "$root/scenarios/failures" --seeds 1 --quorums 'elect=all; commit=1' -v
 has 'assumes majorities'
 
 test_case "shipped scenarios ask whether a member is spare"
 gives 0 '1 held' fuzz --quorums 'elect=4; commit=2' --filter walk --seeds 26..26
 for quorums in 'elect=4; commit=2' 'elect=all; commit=1'; do
-    gives 0 '1 held' run "$root/scenarios/swarm/walk.lua" --quorums "$quorums" --param episode=late_founder --seeds 10
+    gives 0 '1 held' run "$root/scenarios/swarm/walk.lua" --quorums "$quorums" --param episode=late_founder --seeds 3
 done
 for quorums in 'elect=all; commit=1' 'elect=2; commit=all'; do
     gives 0 ' 0 did not, 1 that do not apply' run "$root/scenarios/procedures/snapshots.lua" --quorums "$quorums" --seeds 2

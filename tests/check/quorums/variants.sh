@@ -11,7 +11,7 @@ root=${here%/tests/*}
 . "$root/tests/helpers.sh"
 
 gives 0 . core --new skeleton --language c
-command_gives 0 '' sh -c "echo; '$cc' -O2 -Iskeleton/include -fPIC -shared -o variant.so '$here/variant.c'"
+command_gives 0 '' sh -c "echo; '$cc' -O1 -Iskeleton/include -fPIC -shared -o variant.so '$here/variant.c'"
 
 tail -n +2 "$here/variants.tsv" >rows
 while IFS='	' read -r name right members elect commit options; do
@@ -21,9 +21,9 @@ while IFS='	' read -r name right members elect commit options; do
     if [ "$right" = held ] && [ "${FAULTLINE_DEEP:-}" = 1 ]; then
         gives 0 '4 held' "$@" --seeds 100 </dev/null
     elif [ "$right" = held ]; then
-        gives 0 '4 held' "$@" --seeds 3 </dev/null
+        gives 0 '4 held' "$@" --seeds 2 </dev/null
     elif [ "$name" != old-terms ]; then
-        gives 1 violated "$@" --seeds 10 --fail-fast </dev/null
+        gives 1 violated "$@" --seeds 10 --fail-fast --jobs 1 </dev/null
     elif [ "${FAULTLINE_DEEP:-}" = 1 ]; then # It needs figure 8 of the Raft paper, which is rare.
         gives 1 violated "$@" --seeds 1000 --fail-fast </dev/null
     fi
@@ -35,7 +35,7 @@ gives 0 ' 6 members, seed 1' replay "$root/scenarios/swarm/everything.lua" --see
 
 test_case "a size that the user gives holds"
 for file in everything basics walk beyond; do
-    for seed in 1 2 3; do
+    for seed in 1 ${FAULTLINE_DEEP:+2 3}; do
         gives 0 ' 6 members, seed' replay "$root/scenarios/swarm/$file.lua" --seed "$seed" -v --core ./variant.so --param members=6
     done
 done

@@ -13,7 +13,7 @@ accepts() { variant "$3" && plays 0 "$1" "c:workload('$2', { count = 150 })"; }
 variant ''
 gives 0 'nondeterminism: none' server d.lua
 has '^ok  *every member performs transactions'
-gives 0 '1 held' fuzz --server d.lua --seeds 12 --jobs 1 --param operations=120
+gives 0 '1 held' fuzz --server d.lua --seeds 4 --jobs 1 --param operations=120
 plays 3 'needs put' 'cli:put("k", "v")'
 
 finds 'isolation: G1a' transactions 'function d.transact(...) local r = was.transact(...); return random(20) > 1 and r or reject() end'

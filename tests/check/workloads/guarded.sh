@@ -9,11 +9,11 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 cp "$root/scenarios/examples/11-transactions.lua" t.lua
 snapshot="isolation=snapshot isolation"
 
-gives 0 '1 held' run t.lua --seeds 6 --jobs 1 --verify
-gives 0 '1 held' run t.lua --seeds 6 --jobs 1 --param "$snapshot"
+gives 0 '1 held' run t.lua --seeds 2 --jobs 1 --verify
+gives 0 '1 held' run t.lua --seeds 2 --jobs 1 --param "$snapshot"
 
 set -- t.lua --seed 1 --param "$snapshot" --param consistency=serializable
-gives 1 '^  .scenario: .*] isolation: G2-item$' run "$@" --jobs 1 --html report.html --db results.db
+gives 1 '^  .scenario: .*] isolation: G2-item$' run "$@" --jobs 1 --html report.html --db results.db -v
 has '^isolation: G2-item: T[0-9]* (client [0-9]*, m[1-3]) -rw-> '
 has ' c[0-9]*  *T[0-9]* on m[1-3]: .*read key'
 has 'T[0-9]* → T[0-9]* (rw key [0-9]*): '

@@ -15,7 +15,7 @@ download() { flock "$root/scenarios/servers" sh "$root/scenarios/servers/downloa
 finds() {
     class=$1
     shift
-    gives 1 "^isolation: $class: " fuzz --jobs 1 --fail-fast --param workloads=transactions "$@"
+    CI=true gives 1 "^isolation: $class: " fuzz --jobs 1 --fail-fast --param workloads=transactions "$@"
     eval "set -- $(sed -n 's/^  .*faultline replay //p' out | head -n 1)"
     gives 1 "isolation: $class: " replay "$@"
 }

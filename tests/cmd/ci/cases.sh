@@ -208,7 +208,8 @@ for number in $(seq 30); do write "s$number" "s$number" 'record("size", 1)'; don
 echo 'seq 100' >faultline-prepare.sh
 job 0 '^30 scenarios: 30 held' --seeds 1
 [ "$(wc -l <out)" -le 24 ] || fail "the log has $(wc -l <out) lines"
-has 'held  *s30 ' faultline-report/scenarios.log
+has '^checked: ' faultline-report/scenarios.log
+has 'name="s30"' faultline-report/scenarios.xml
 
 test_case "a scenario is labelled known whether all of its runs are accepted or some"
 project labels

@@ -94,7 +94,7 @@ pull_request() {
 # The settings are in the file, so changing one means writing it again.
 regenerate() {
     rm -rf generated
-    "$program" init generated --ci "$system" --shards 4 >/dev/null
+    "$program" init generated --ci "$system" --shards 2 >/dev/null
     cp "generated/$file" "$all/repository/$file"
 }
 
@@ -103,7 +103,7 @@ for system in github gitlab; do
     [ "$system" = github ] || file=.gitlab-ci.yml
     all=$work/$system
     mkdir "$all"
-    "$program" init "$all/repository" --ci "$system" --shards 4 >/dev/null
+    "$program" init "$all/repository" --ci "$system" --shards 2 >/dev/null
     if [ -n "$root" ]; then
         git clone -q --bare --dissociate "$source" "$all/faultline.git"
     else

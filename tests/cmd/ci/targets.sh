@@ -35,8 +35,8 @@ mv out joined
 gives 0 'campaign fuzz fuzz' list --job -- --server bad.lua
 cmp -s joined out || fail "the two spellings have other campaigns"
 
-test_case "a misspelt name of a campaign gets a warning"
-gives 0 'warning: --without: found "fuz"' list --job -- --without fuz,failures --server bad.lua
+test_case "a misspelt name of a campaign is refused"
+gives 2 '--without: found "fuz"' list --job -- --without fuz,failures --server bad.lua
 
 test_case "a push fuzzes enough seeds for the added scenarios, but only if a night has remembered a run"
 mkdir -p remembered/faultline-night

@@ -27,8 +27,8 @@ done
 test_case "a replay line works under another prefix"
 echo 'scenario "fails" { seeds = 1, run = function() expect(random() > 1) end }' \
     >first/share/faultline/scenarios/examples/fails.lua
-gives 1 'replay examples/fails.lua' run examples/fails.lua
-arguments=$(sed -n 's/.*faultline replay //p' out)
+CI=true gives 1 'replay examples/fails.lua' run examples/fails.lua
+arguments=$(sed -n '/^replay it with/{n;s/.*faultline replay //p;}' out)
 mv first "second prefix"
 faultline="$work/second prefix/bin/faultline"
 eval "gives 1 'expected random' replay $arguments"

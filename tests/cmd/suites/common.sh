@@ -2,7 +2,7 @@
 # shellcheck shell=sh
 # Moves to an empty repository, with the program on PATH as `faultline`.
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(dirname "$(dirname "$here")")
+root=${here%/tests/*}
 if [ "$(uname -m)" != x86_64 ]; then
     echo "skipped: real programs need x86-64"
     exit 77

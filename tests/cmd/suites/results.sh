@@ -62,8 +62,8 @@ fails 1 '^t.py::p\[a new\] fails' 'FAILED t.py::p[a old] - assert 0\nFAILED t.py
 fails 1 '^t.py::q fails' 'FAILED t.py::p[a old] - assert 0\nERROR t.py::q - KeyError'
 fails 1 '^It ends with signal 6' '[  FAILED  ] A.Old (0 ms)' 'kill -ABRT $$'
 has '^A known failure .*A.Old'
-echo "$known TestT failed" >../known.txt # As 0.8.0 named it.
-fails 0 '^A known failure' "$go\\nFAIL"
+echo "$known TestT failed" >../parent.txt # The line of a test accepts none of its subtests.
+once 1 '^TestT/old fails' --known ../parent.txt -- sh -c "printf '%b\\n' '$go\\nFAIL'; exit 1"
 
 test_case "a summary must account for the whole failure"
 fails 3 'printed no summary' "$go"

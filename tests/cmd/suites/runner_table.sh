@@ -88,7 +88,7 @@ check() {
     case $runner-$2 in
     *-piped) gives "$1" ' fails in ' test --seeds 1 --env MODE=new -- sh -c "$command $3 2>&1 | cat" ;;
     rust-skipped) gives "$1" 'no test ran' test --seeds 1 -- $command $3 ignored ;;
-    *) gives "$1" 'in [01] of 1 seed\|no test ran' test --seeds 1 --env MODE="$2" --known ../known.txt -- $command $3 ;;
+    *) gives "$1" 'in [01] of 1 seed\|no test ran' test --seeds 1 --reduce 0s --env MODE="$2" --known ../known.txt -- $command $3 ;;
     esac
 }
 

@@ -17,6 +17,8 @@ page=scenarios/manual/flaky-tests.md
 mkdir -p source/tests/manual source/scenarios home
 cp "$root/tests/manual/manual.py" source/tests/manual
 cp -r "$root/scenarios/manual" source/scenarios
+# The page's own test runs all of it. Here the first example and its replay show that they need no privilege.
+[ "${FAULTLINE_DEEP:-}" = 1 ] || awk '/^```sh/ && ++count > 2 { exit } 1' "$root/$page" >"source/$page"
 set -- env -i HOME="$work/home" PATH="$(dirname "$(command -v go)"):/usr/bin:/bin" CGO_ENABLED=0 \
     python3 source/tests/manual/manual.py "$faultline" "source/$page"
 if [ "$(id -u)" = 0 ]; then

@@ -23,7 +23,7 @@ build_renamed() {
     mkdir -p renamed
     output=renamed/$1
     shift
-    "$compiler" -O1 -Wl,--wrap=open,--wrap=rename,--wrap=access,--wrap=unlink "$root/tests/explain/shrink/cases/other_names.c" -o "$output" "$@"
+    "$compiler" -O0 -Wl,--wrap=open,--wrap=rename,--wrap=access,--wrap=unlink "$root/tests/explain/shrink/cases/other_names.c" -o "$output" "$@"
 }
 build_renamed raft "$root"/tests/servers/server/raft/*.c
 cp ./*.lua renamed
@@ -87,7 +87,10 @@ for name in $chosen; do
         obeys_law --seeds 20
     else
         faultline=$build/faultline
-        gives 1 violated run failures.lua --server driver.lua --server-args "flaw=$name" --seeds "$seeds" --fail-fast --jobs 1
+        only=all
+        [ "$name" != forgets-log ] || only=majority
+        gives 1 violated run failures.lua --param only=$only --server driver.lua --server-args "flaw=$name" --seeds "$seeds" \
+            --fail-fast --jobs 1
         obeys_law --server driver.lua --seeds 5
         gives 1 violated run small.lua --server renamed/driver.lua --server-args "flaw=$name" --fail-fast --jobs 1
     fi

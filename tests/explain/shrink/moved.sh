@@ -6,17 +6,19 @@ set -eu
 # shellcheck source=tests/campaign/verdicts/common.sh
 . "$(dirname "$0")/../../campaign/verdicts/common.sh"
 
-# shrink_flaw OPTION…: writes test.lua.
+# shrink_flaw BUDGET ARGUMENT…: writes test.lua.
 shrink_flaw() {
+    budget=$1
+    shift
     gives 1 '' fuzz --fail-fast --jobs 1 "$@"
-    gives 1 '' shrink last -o test.lua --jobs 1
+    gives 1 '' shrink last -o test.lua --jobs 1 --time "$budget"
 }
 
 # build_core FILE SED-SCRIPT
 build_core() {
     sed "$2" "$root/tests/world/guest/small_raft.c" >core.c
     [ -z "$2" ] || ! cmp -s core.c "$root/tests/world/guest/small_raft.c" || abort "the change $2 does not apply"
-    "$compiler" -O1 -fPIC -shared -I. -o "$1" core.c
+    "$compiler" -O0 -fPIC -shared -I. -o "$1" core.c
 }
 mkdir faultline
 cp "$root/sim/world/guest/core.h" faultline
@@ -27,7 +29,7 @@ build_core never.so 's/snap.index < every/snap.index < 1000 * every/'
 
 for flaw in first-append last-term long-log; do
     test_case "$flaw, with other thresholds for snapshots"
-    shrink_flaw --core ./core.so --core-options $flaw
+    shrink_flaw 10min swarm/basics.lua --core ./core.so --core-options $flaw
     for core in core later; do
         gives 1 '' run test.lua --core ./$core.so --core-options $flaw --jobs 1
         gives 0 '' run test.lua --core ./$core.so --core-options none --jobs 1
@@ -47,14 +49,18 @@ sh "$root/tests/flaws/raft/prepare.sh"
 mkdir patient
 cp "$root"/tests/flaws/raft/*.[ch] driver.lua patient
 sed -i 's/ELECTION_MS = 300/ELECTION_MS = 1000/' patient/raftkv.h
-"$compiler" -O1 -o patient/raftkv patient/*.c
+"$compiler" -O0 -o patient/raftkv patient/*.c
 
 test_case "a test fails on its rule, although no client notices"
-shrink_flaw --server driver.lua --server-args 'rpc figure8'
+# Reducing this failure takes 300 runs, so only a deep run waits for it. The others take a reduced file.
+flaw='stream figure8' budget=1us test=$root/tests/explain/shrink/cases/older-term.lua
+[ "${FAULTLINE_DEEP:-}" != 1 ] || budget=10min test=$work/test.lua
+gives 1 '' shrink "$root/tests/scenarios/swarm/programs/figure8.lua" --seed 1 --server driver.lua --server-args "$flaw" \
+    -o test.lua --jobs 1 --time $budget
 has "c:demand { rule = \"commit of an older term's entry\" }" test.lua
 cd patient
-gives 1 "^commit: commit of an older term's entry" run ../test.lua --server driver.lua --server-args 'rpc figure8' --jobs 1
-gives 0 '' run ../test.lua --server driver.lua --server-args rpc --jobs 1
+gives 1 "^commit: commit of an older term's entry" run "$test" --server driver.lua --server-args "$flaw" --fail-fast --jobs 1
+gives 0 '' run "$test" --server driver.lua --server-args stream --seeds 9 --jobs 1
 cd ..
 
 test_case "a rule that cannot be checked gives no verdict"
@@ -63,8 +69,8 @@ write_case 'c:demand { rule = "double vote" }; c:await_healthy(); expect(c:clien
 gives 3 'no run could check the rule' run case.lua --server kv_driver.lua
 
 test_case "a case that writes until a compaction is kept"
-shrink_flaw --server driver.lua --server-args 'stream snapshot=50 snapshot_not_loaded' --filter 'snapshots of'
+shrink_flaw $budget swarm/snapshots.lua --server driver.lua --server-args 'stream snapshot=50 snapshot_not_loaded'
 has 'The script is kept' test.lua
-gives 1 '' run test.lua --server driver.lua --server-args 'stream snapshot=500 snapshot_not_loaded' --fail-fast --jobs 1
-gives 0 '' run test.lua --server driver.lua --server-args 'stream snapshot=500' --jobs 1
+gives 1 '' run test.lua --server driver.lua --server-args 'stream snapshot=120 snapshot_not_loaded' --fail-fast --jobs 1
+gives 0 '' run test.lua --server driver.lua --server-args 'stream snapshot=120' --seeds 1
 finish

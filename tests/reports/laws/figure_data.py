@@ -147,8 +147,8 @@ def test_an_axis_converts_to_its_unit():
 def test_a_unit_converts_once_and_within_its_dimension():
     printed = sweep({"rate": "x = 'x', x_unit = 'MiB/s', y = 'max of goodput', y_unit = 'MiB/s', y_label = 'goodput (MiB/s)'",
                      "small": "x = 'x', y = 'max of backlog', y_unit = 'MiB'", "time": "x = 'x', y = 'max of latency', y_unit = 'MiB'"},
-                    grid="x = { 4*MiB }", body="record('goodput', 3*MiB, { unit = 'bytes/s' }) record('backlog', 5) record('latency', 2)")
-    same((blocks("rate"), blocks("small"), blocks("time")), ([[(4, 3)]], [[(2**22, 5 / 2**20)]], [[(2**22, 2)]]))
+                    grid="x = { 4*MiB }", body="record('goodput', 3*MiB, { unit = 'bytes/s' }) record('backlog', 1024) record('latency', 2)")
+    same((blocks("rate"), blocks("small"), blocks("time")), ([[(4, 3)]], [[(2**22, 2**-10)]], [[(2**22, 2)]]))
     has(script("rate"), "'goodput (MiB/s)'")
     has(script("time"), "'4194304' 4194304")
     same([name for name in ("rate", "small", "time") if "y_unit only labels" in warnings_of(printed, name)], ["time"])

@@ -48,7 +48,7 @@ audits 3 'the step lead checked nothing, because it needs move_leader' 'expect(c
 given 'catch_up needs an index or a copy' 'd.get_own = nil; function d.status(m) local s = old.status(m); s.commit = nil; return s end'
 audits 3 'the step catch_up checked nothing' 'local ok, why = c:audit { steps = { "catch_up", "serve" } }; expect(ok, why)'
 audits 0 'not audited: commit indexes' 'expect(select(2, c:audit { steps = { "catch_up", "serve" } }) == "incomplete")'
-lacks 'no seed ran'
+lacks 'checks that did not run'
 given 'it needs them of each member' \
     'd.get_own = nil; function d.status(m) local s = old.status(m); if m.id == 2 then s.commit = nil end; return s end'
 audits 0 'not audited: catch_up, of m2, which' 'expect(not c:audit { steps = { "catch_up" } })'
@@ -70,8 +70,8 @@ given 'a copy differs until the next write' \
     'function d.get_own(m, k) return m.id == 1 and m.cluster.commit == 3 and "1" or old.get_own(m, k) end'
 audits 1 '^store: members disagree: .*key "k" has "1" on m1, but "2" on m2 (audit step catch_up)'
 
-test_case 'the entry that accepted this difference in 0.9.0 still does'
-echo 'expect: state_audit.lua:*: members agree on their keys' >known.txt
+test_case 'an entry for the final reads accepts this difference too'
+echo 'store: members disagree' >known.txt
 gives 0 'known finding' run a.lua --server d.lua --seeds 1 --known known.txt
 
 given 'an unreadable copy is named' \
@@ -150,10 +150,10 @@ audits 1 'serves no delete' 'c:cut(c[1], c[2]); c[1]:crash(); c:audit()'
 
 test_case 'a small cluster does not pass the steps that need three voters'
 runs 0 'not audited: minority and membership, in a cluster of fewer' 'expect(not c:audit())' 'cluster = { members = 2 },'
-has '^audit steps that no seed ran: m[a-z]*, m[a-z]*$'
+has '^optional final checks that did not run .*: m[a-z]*, m[a-z]*$'
 
 test_case 'a short campaign lists the steps that no seed ran'
-set -- fuzz "$root/scenarios/swarm/walk.lua" --jobs 1
+set -- fuzz "$root/scenarios/swarm/walk.lua" --jobs 1 -v
 gives 0 '^audit steps that no seed ran: .*catch_up' "$@" --seeds 1 --param may_shrink=true
 gives 0 '1 held' "$@" --seeds 20
 lacks 'no seed ran'

@@ -37,7 +37,7 @@ is 'values of the rare item' 6 "$(grep -cE ' 2 runs: L (boot|x) ' out)"
 is 'values of the common item' 6 "$(grep -cE ' 6 runs: s (boot|x) ' out)"
 runs 2 'choose_in_turn(list): found an empty list' 'choose_in_turn {}'
 test_case 'two names meet in every combination'
-gives 0 'rare states: 16 of 17 reached' fuzz even.lua --seeds 60 --jobs 1 --json r.json
+gives 0 'rare states: 16 of 17 reached' fuzz even.lua --seeds 60 --jobs 1 -v --json r.json
 test_case 'a state that no run reached is named, and fails nothing'
 has 'never: <missed>'
 has '"<missed>": 0' r.json

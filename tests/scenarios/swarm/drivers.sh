@@ -55,7 +55,7 @@ test_case 'a forced member forgets its data'
 finds 'has the last write\|^durability: ' 'function d.start(m) if m.mode == "force" then m.cluster.values = {} end; return start(m) end' \
     --faults none --param ending=force_new_cluster
 
-set -- fuzz --server quorum_driver.lua --seeds 1 --jobs 1 --param triggered=false
+set -- fuzz --server quorum_driver.lua --seeds 1 --jobs 1 --param triggered=false -v
 test_case '--faults takes a name or its alias, and adds nothing'
 for name in delay hold; do gives 0 '^faults injected: [0-9]* delay$' "$@" --faults $name; done
 test_case 'the faults of hosts, and chains'

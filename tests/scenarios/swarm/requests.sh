@@ -17,7 +17,7 @@ has 'for its alarms (m.): found alarm list ← [a-z]'
 on_etcd 1 'members agree on their accounts' run swarm/audit.lua --param flaw=lost_role
 has 'their accounts: found that m. has .*role reader'
 on_etcd 1 'for its health (m.): found GET /[a-z].* ← 503 {"health":"false","reason":"RAFT NO LEADER"}' \
-    run swarm/audit.lua --param flaw=unhealthy
+    run swarm/audit.lua --param flaw=unhealthy -v
 has '^  *\[scenario: .*] expect: .*for its health (mN)$'
 
 test_case "a configuration without the gateway is no finding"

@@ -32,7 +32,7 @@ for mode in $modes; do
 done
 
 test_case "a sound program holds, with trials in proportion to the seeds"
-gives 0 'held  *numbers, with a crash at a step  (30 of [0-9]* trials)' "$@" --param mode=ok-journal --seeds 10
+gives 0 'held  *numbers, with a crash at a step  (30 of [0-9]* crash runs)' "$@" --param mode=ok-journal --seeds 10
 test_case "an application with fuzz = false is spared"
 gives 0 '^2 scenarios: 2 held' "$@" --param mode=reply-first --param spared=true --seeds 10
 test_case "the user's faults replace the trials"

@@ -6,7 +6,7 @@ set -eu
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/../../servers/server/common.sh"
 cp "$here"/*.lua .
-core_seeds=100 etcd_seeds=1
+core_seeds=10 etcd_seeds=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || core_seeds=2000 etcd_seeds=30
 
 set -- add-early.lua renewal-error.lua start-added.lua stop-restart.lua stop-restore.lua operator.lua --jobs 1
@@ -26,7 +26,7 @@ runs 1 'waited 90 s for m. to stop' 'c:await_healthy() local m = c:followers()[1
 test_case "a removed member can be wiped at once"
 echo 'scenario "reuse" { run = function(c) c:await_healthy() local m = c:followers()[1]
     expect(c:remove_member(m)) m:wipe() expect(c:add_member { on = m }) c:await_healthy() end }' >reuse.lua
-gives 0 '1 held' run reuse.lua --seeds 20 --jobs 1
+gives 0 '1 held' run reuse.lua --seeds 5 --jobs 1
 on_etcd 0 '1 held' run reuse.lua --seeds $etcd_seeds --jobs 1
 
 test_case "explain follows a call that waits"

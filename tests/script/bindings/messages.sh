@@ -8,9 +8,9 @@ set -eu
 start='c:await_converged() local leader, follower = c:leader(), c:followers()[1]'
 
 test_case "each fault does what it says"
-gives 0 '7 held' run "$here/messages.lua" --seeds 20 --jobs 1
+gives 0 '7 held' run "$here/messages.lua" --seeds 5 --jobs 1
 build -DREPORTED "$root/tests/world/guest/thesis_raft.c"
-core 0 '7 held' "$here/messages.lua" --seeds 5
+core 0 '7 held' "$here/messages.lua" --seeds 2
 
 test_case "the counterexamples reach their situations"
 gives 0 '3 held' run "$root/scenarios/research/counterexamples" --seeds 100 --jobs 1

@@ -27,12 +27,14 @@ for wait in 0 20; do
     on_etcd 1 '^new findings' run case.lua --known shipped
 done
 
+own_assertions="could not fully check the scenario's own assertions"
+
 # After a known bug in one watch, the others are still checked.
 write_case "local cli = c:client(); local revision = cli:txn { success = { { 'put', 'k', 1 }, { 'delete', 'k', '\\0' } } }.revision
     cli:put('k', 2); cli:compact(revision); sleep(300*ms); cli:watch('k', { rev = revision }); sleep(1*s)"
-on_etcd 0 'dependent expectations disabled after a known finding: watch' run case.lua --known shipped --db known.db
-gives 0 'dependent expectations disabled' merge known.db -o merged.db
-! grep 'watch.* disabled after' out || fail "a bug in one watch disables the checks of all"
+on_etcd 0 "$own_assertions after a known finding: watch" run case.lua --known shipped --db known.db
+gives 0 "$own_assertions after a known finding" merge known.db -o merged.db
+! grep 'could not fully check[^:]* watches' out || fail "a bug in one watch disables the checks of all"
 
 test_case "a finding that matches several bugs ends the run if any of them would"
 mkdir -p bin scenarios/servers/etcd # A copy of the program takes these for its shipped scenarios.
@@ -43,7 +45,7 @@ three_bugs() {
         return { bug 'A', bug 'B', bug('C', '$1') }" >scenarios/servers/etcd/known_bugs.lua
 }
 three_bugs 'lease: *'
-on_etcd 0 'dependent expectations disabled' run case.lua --known shipped
+on_etcd 0 "$own_assertions after a known finding" run case.lua --known shipped
 has '^  A: t'
 is 'the cross references' 2 "$(grep -c 'that failure is also listed under A,' out)"
 three_bugs 'commit: *'

@@ -31,7 +31,7 @@ END
     0) pattern='excused this failure' ;;
     1) pattern='this follows a known finding' ;;
     2) pattern='script error: case.lua' ;;
-    *) pattern='unused input' ;;
+    *) pattern='verdicts#an-input-was-not-used' ;;
     esac
     ends_saying "$wanted" "$pattern" run case.lua --known shipped --server etcd --server-binary "$etcd"
 done
@@ -54,7 +54,7 @@ says 'excused this failure'
 after_stale_read() {
     sed "s/reader:get(\"door\")/if & == 'open' then expect(reader:get('$3') == 'ajar') end/" \
         "$root/scenarios/servers/etcd/20418-stale-read.lua" >stale.lua
-    on_etcd "$1" "$2" run stale.lua --known stale.txt --seeds 3
+    on_etcd "$1" "$2" run stale.lua --known stale.txt --seeds 1
 }
 test_case "a stale read concerns its own key"
 printf 'history: stale read\nmonotone: *\n' >stale.txt

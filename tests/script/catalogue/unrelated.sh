@@ -68,7 +68,7 @@ while read -r file; do
         fail "$file is not accepted: $(grep -m 1 '; note: ' out)"
         continue
     fi
-    continues=$(grep -c 'disabled after a known finding: \(lease\|watch\|permission\|assertion\)' out || true)
+    continues=$(grep -c 'could not fully check .* after a known finding: \(lease\|watch\|permission\|assertion\)' out || true)
     {
         echo 'local planted = require "planted"; local scenario, step = planted.scenario, planted.interruptible'
         echo 'local sleep, expect, assert = step(sleep), step(expect), step(assert)'

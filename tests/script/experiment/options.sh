@@ -13,8 +13,7 @@ tests=$(cd "$(dirname "$0")/../.." && pwd)
 target=$3
 # shellcheck source=/dev/null
 case $target in
-etcd) . "$tests/servers/server/common.sh" ;;
-native) . "$tests/servers/native/common.sh" ;;
+etcd | native) . "$tests/servers/server/common.sh" ;;
 deployment) . "$tests/servers/compose/common.sh" ;;
 *) . "$tests/script/experiment/common.sh" ;;
 esac
@@ -38,8 +37,7 @@ programs)
     set -- --program sleep
     ;;
 native)
-    cp "$tests/servers/native/refused.lua" .
-    skip_unless_allowed
+    unshare --user --map-root-user --net --pid --fork --mount-proc true 2>out || skip "this host forbids user namespaces"
     set -- --program sleep --native
     ;;
 deployment)

@@ -27,28 +27,30 @@ covers() {
 case $3 in
 membership)
     build membership
-    vary 'd.compact = ":7000 COMPACT"'
-    covers --server d.lua --seeds 10 --db results.db
-    is "the remedy for a fault that ran" "" "$(remedy disk_full)"
-    is "the remedy for an operation that ran" "" "$(remedy compact)"
-    is "the remedy for a missing field" "needs move_leader" "$(remedy move_leader)"
-    is "the remedy for a fault that no fuzzer has" "write a scenario" "$(remedy disk_lie)"
-    has 'not audited: commit indexes' report.json
-
-    test_case "a results file gives the same list"
-    "$faultline" report results.db -o stored.json
-    is "the list" "$(list_of report.json)" "$(list_of stored.json)"
+    if [ "${FAULTLINE_DEEP:-}" = 1 ]; then # Ten seeds cost three times as much on this server as on that of the leases.
+        vary 'd.compact = ":7000 COMPACT"'
+        covers --server d.lua --seeds 10
+        is "the remedy for an operation that ran" "" "$(remedy compact)"
+    fi
 
     test_case "one seed names what more seeds would add, and the fields that the driver lacks"
     vary 'd.tolerates = { disk_errors = false }'
     gives 0 '^not tried: .*(run more seeds' fuzz --server d.lua --seeds 1 --filter 'with a driver' --json report.json
     is "the remedy" "needs compact" "$(remedy compact)"
     is "the remedy" "needs tolerates.disk_errors" "$(remedy disk_full)"
+    is "the remedy for a missing field" "needs move_leader" "$(remedy move_leader)"
+    is "the remedy for a fault that no fuzzer has" "write a scenario" "$(remedy disk_lie)"
     ;;
 leases)
     build leases
-    covers --server driver.lua --seeds 10
+    covers --server driver.lua --seeds 10 --db results.db
+    is "the remedy for a fault that ran" "" "$(remedy disk_full)"
+    has 'not audited: commit indexes' report.json
     is "the remedy" "needs add_member and remove_member" "$(remedy membership)"
+
+    test_case "a results file gives the same list"
+    "$faultline" report results.db -o stored.json
+    is "the list" "$(list_of report.json)" "$(list_of stored.json)"
     ;;
 core)
     covers --seeds 100

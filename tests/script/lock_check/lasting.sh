@@ -6,13 +6,17 @@ set -eu
 # shellcheck source=tests/script/lock_check/service.sh
 . "$(dirname "$0")/service.sh"
 small='cluster = { members = 1 }, outage = 12'
+brief='outage = 12'
 follower='the store loses a follower'
 cut='the program is cut off'
 
-serves 1 ' [3-7][0-9] %  .*partial failover' work rotating "$follower"
+within=8 # A partial failover is watched for that long.
+serves 1 ' [3-7][0-9] %  .*partial failover' work rotating "$follower" "$brief"
 has 'accept = "partial failover"'
-serves 0 ' [3-7][0-9] %  .*held; partial failover accepted' work rotating "$follower" 'accept = "partial failover"'
-serves 0 ' \(9[0-9]\|100\) %  .*held$' work sound "$follower"
+serves 0 ' [3-7][0-9] %  .*held; partial failover accepted' work rotating "$follower" \
+    "$brief, accept = 'partial failover'"
+serves 0 ' \(9[0-9]\|100\) %  .*held$' work sound "$follower" "$brief"
+within=20
 
 serves 1 'no recovery' work resigned "$cut" "$small"
 has 'did not use the store again'
@@ -20,14 +24,14 @@ serves 0 'held; worked without the store' work caching "$cut" "$small"
 has 'does not measure the store'
 serves 1 'no recovery' work spinning "$cut" 'cluster = { members = 1 }, outage = 30'
 
-serves 1 'stale value' watch stale 'the store is partitioned'
+serves 1 'stale value' watch stale 'the store is partitioned' "$brief"
 serves 1 'missed change' watch skipping "$cut" "$small"
 has 'a burst of changes'
 serves 1 'missed change' watch orphaned "$cut" "$small"
 has 'a deletion and a write'
 
 test_case "a silent watch and a compacted one get different reports"
-serves 1 'no failover' watch patient "$follower"
+serves 1 'no failover' watch patient "$follower" "$brief"
 has 'is connected to m[123]:2379 since .*last received'
 lacks 'holds without the check'
 serves 1 'no recovery' watch resuming "$cut" "$small"
@@ -51,12 +55,12 @@ while True:
             link.sendall(b"HTTP/1.0 502 Bad Gateway\r\n\r\n")
 END
 cat >case.lua <<'END'
-client_check { "python3", "-IS", "/app/proxy.py", within = 20, working = function(c, app)
+client_check { "python3", "-IS", "/app/proxy.py", within = 8, outage = 12, working = function(c, app)
   local reply = c:http("GET", "http://" .. app.name .. "/")
   return reply and reply.status == 200, reply and reply.status
 end }
 END
-checks 1 '^expect: partial failover: .* 40 of 120 probes failed' --filter "$follower"
+checks 1 '^expect: partial failover: .* [1-9][0-9]* of [0-9]* probes failed' --filter "$follower"
 has 'fails the probe .working.: 502 ([0-9]* times'
 lacks 'never fired'
 

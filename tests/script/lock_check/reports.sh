@@ -28,7 +28,7 @@ has "$holder works without the lock, from" run.html
 test_case "each kind has its own signature, whichever copy is at fault"
 is "signatures" 2 "$(wc -l <known.txt)"
 write_check '2 deaf'
-checks 0 'known: loss not noticed' --filter 'holder is' --known known.txt --seeds 3
+checks 0 'known: loss not noticed' --filter 'holder is' --known known.txt --seeds 2
 
 test_case "shrink keeps the row that failed, which holds once the program is fixed"
 checks 1 'loss not noticed' --scenario 'the holder is cut off'

@@ -50,7 +50,7 @@ ends_saying 2 'no scenario matches "c"' run tagged.lua --seeds 1 --tag c --tag b
 
 test_case "tags add up, and --strict stays with its campaign"
 ends_saying 1 '2 scenarios: 1 held' run tagged.lua --seeds 1 --tag a --tag b --strict --db tags.db
-ends_saying 1 '2 scenarios: 1 held' run --db tags.db --resume
+CI=true ends_saying 1 '2 scenarios: 1 held' run --db tags.db --resume
 has 'replay .* --strict$' said
 
 test_case "merge decides about an empty shard"

@@ -8,8 +8,8 @@ here=$(realpath "$(dirname "$0")")
 . "$here/../../helpers.sh"
 cp -r "$here/cases/." .
 
-# both FILE PLAIN STRICT TEXT: the statuses without and with --strict. What only --strict refuses gets a warning,
-# and so does a guess, whose TEXT begins with "warning".
+# both FILE PLAIN STRICT TEXT [STRICT-FILE]: the statuses without and with --strict. What only --strict refuses gets a
+# warning, and so does a guess, whose TEXT begins with "warning".
 both() {
     ends "$2" run "$1" --seeds 2 --jobs 1 -q
     if [ "$2 $3" = "0 2" ] || [ "${4%%:*}" = warning ]; then
@@ -17,7 +17,7 @@ both() {
     elif [ "$3" = 0 ] && grep warning said; then
         fail "a correct scenario got a warning"
     fi
-    ends_saying "$3" "$4" run "$1" --seeds 2 --jobs 1 --strict
+    ends_saying "$3" "$4" run "${5:-$1}" --seeds 2 --jobs 1 --strict
 }
 
 sed -n 's/ | /|/g; s/^== //p' "$here/mistakes.txt" | while IFS='|' read -r name statuses text options; do
@@ -28,12 +28,11 @@ sed -n 's/ | /|/g; s/^== //p' "$here/mistakes.txt" | while IFS='|' read -r name 
         awk -v heading="== $name |" '/^== / { is_case = index($0, heading) == 1; next } is_case' "$here/mistakes.txt"
         echo "end }"
     } >case.lua
-    both case.lua "${statuses% *}" "${statuses#* }" "$text"
-
-    test_case "$name, twice in one file"
+    # With --strict the scenario runs twice in one file, where neither copy may excuse the other.
     sed "1s/'case'/'again'/" case.lua | cat case.lua - >twice.lua
-    mv twice.lua case.lua
-    ends_saying "${statuses#* }" "$text" run case.lua --seeds 2 --jobs 1 --strict
+    mkdir -p twice
+    mv twice.lua twice/case.lua
+    both case.lua "${statuses% *}" "${statuses#* }" "$text" twice/case.lua
 done
 
 while read -r name plain strict text; do
@@ -60,7 +59,7 @@ load-in-outage 0 3 no request of a load succeeded
 END
 
 test_case "the leader can be replaced"
-ends 0 run replace-leader.lua --seeds 20 --strict
+ends 0 run replace-leader.lua --seeds 5 --strict
 gives 0 'voters  *5  *3  *3' run replace-leader-unasserted.lua --seeds 5
 
 test_case "a broken bound fails with any number of seeds, and its worst seed replays as failing"

@@ -79,6 +79,7 @@ fi
 test_case "data outside /data has steps too"
 cd outside-data
 ends 0 run put.lua --server base.lua --server-args "elsewhere pidfile" --exhaust power_off
-gives 1 'acknowledged write lost' run put.lua --server base.lua --server-args "elsewhere unsynced pidfile" --exhaust power_off
+gives 1 'acknowledged write lost' run put.lua --server base.lua --server-args "elsewhere unsynced pidfile" --exhaust power_off \
+    --fail-fast
 ends 0 run put.lua --server base.lua --server-args pidfile --exhaust power_off
 finish

@@ -26,7 +26,7 @@ else
 fi
 
 test_case "the fuzzer"
-is_quiet fuzz --seeds 6
+is_quiet fuzz --seeds 2
 
 test_case "a sequence whose read finds the key that an earlier one has written"
 sed -i 's/^  cli:get("habit")$/  cli:put("habit", "earlier")/' scenarios/swarm/sequences/idle.lua

@@ -11,14 +11,14 @@ gives 0 '1 held' run sites.lua
 
 test_case "only a site with the quorum misses an objective, however generous that is"
 describe 'sites = { ["<a>"] = 2, b = 1 }, objectives = { write_gap = 20*s }'
-table 1 '^12 scenarios: 11 held' --db r.db --html r.html
+table 1 '^12 scenarios: 11 held' --db r.db --html r.html --json r.json
 has '^site <a> is lost: That takes the quorum'
 has '^  writes stop for (at most 20.0 s): missed, with 6[0-9.]* s when site <a> is lost$'
 has '^  site <a> is lost  *6[0-9.]* s !  .* 100 %  *[a-z0-9 ]*$'
 is "the marked rows" 1 "$(grep -c ' s ! ' out)"
 has '^No fault .* 0 %  *2 s$'
 has 'site &lt;a&gt; is lost' r.html
-eval "ends_saying 1 write_gap replay $(sed -n 's/^  [^ ]*faultline replay //p' out)"
+eval "gives 1 write_gap replay $(sed -n '/is lost. --cluster/{s/.*"faultline replay \(.*\)".*/\1/p;q;}' r.json)"
 ends 1 report r.db -o stored.html
 has 'That takes the quorum' stored.html
 
@@ -37,12 +37,11 @@ ends 2 run --db r.db --resume
 
 test_case "each objective can be missed"
 describe 'objectives = { write_gap = 0.2*s, read_gap = 0.2*s, recovery_time = 1*s }'
-table 1 'max of write_gap' --filter 'leader loses'
-has 'max of read_gap'
-has 'max of recovery_time'
+table 1 '^All 3 objectives are missed' --filter 'leader loses' --json r.json
+for name in write_gap read_gap recovery_time; do has "max of $name" r.json; done
 describe 'cluster = { members = 1 }, objectives = { write_gap = 1*s, controllers_lost_share = 0 }'
-table 1 'max of repaired_write_gap'
-has 'max of controllers_lost_share'
+table 1 '^Both objectives are missed' --json r.json
+for name in repaired_write_gap controllers_lost_share; do has "max of $name" r.json; done
 describe 'cluster = { heartbeat = 10*ms, election = 50*ms }, disk = { sync = { p50 = 5*ms, p99 = 100*ms } },
     objectives = { write_latency = 20*ms, needless_elections = 0 }'
 table 1 'max of write_latency' --filter 'no fault'

@@ -49,9 +49,10 @@ pages='--cluster m1.txt --cluster m2.txt --cluster m3.txt'
     describe 'objectives = { write_gap = 0.5*s }'
     echo 'return { cluster = { members = 5 } }' >earlier.lua
     set -- run --cluster config $pages --cluster earlier.lua --cluster d.lua --filter 'leader loses' --seeds 1 --jobs 1 --db c.db
-    gives 1 '3 members, heartbeat 200 ms, election timeout 2 s' "$@"
-    is "the mentions of the file" 1 "$(grep 'faultline replay' out | grep -o ' config' | wc -l)"
-    eval "ends_saying 1 write_gap replay $(sed -n 's/^  [^ ]*faultline replay //p' out)"
+    gives 1 '3 members, heartbeat 200 ms, election timeout 2 s' "$@" --json c.json
+    line=$(sed -n '/"replay": /{s/.*"faultline replay \(.*\)".*/\1/p;q;}' c.json)
+    is "the mentions of the file" 1 "$(echo "$line" | grep -o ' config' | wc -l)"
+    eval "gives 1 write_gap replay $line"
     ends 1 "$@" --resume-or-start
     gives 0 '^config: 3 members (assumed), heartbeat 200 ms' run --cluster config --filter 'follower crashes' --seeds 1 --jobs 1
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""fuzz_metrics.py PROGRAM: a damaged metrics.txt is read, or refused with its line. FAULTLINE_DEEP=1 tries more."""
+"""fuzz_metrics.py PROGRAM: a damaged metrics.txt is read, or refused with its line or for its encoding. FAULTLINE_DEEP=1 tries more."""
 import os
 import random
 import re
@@ -21,5 +21,5 @@ for seed in range(3000 if os.environ.get("FAULTLINE_DEEP") == "1" else 40):
 
     result = subprocess.run([sys.argv[1], "run", "idle.lua", "--cluster", "fuzzed.lua"],
                             capture_output=True, check=False)
-    is_refused = result.returncode == 2 and re.search(rb"fuzzed\.txt:\d+: ", result.stderr)
+    is_refused = result.returncode == 2 and re.search(rb"fuzzed\.txt(:\d+: |: found a zero byte)", result.stderr)
     assert result.returncode == 0 or is_refused, (seed, result)

@@ -41,7 +41,7 @@ scenario "no leader" { run = function(c)
   c:await_healthy()
   c:partition({ c[1] }, { c[2] }, { c[3] })
   sleep(5*s)
-  expect(stalls.measure(c, { disk = { sync = 3*s }, seeds = 2 }) == nil)
+  expect(stalls.measure(c, { disk = { sync = 3*s }, trials = 2 }) == nil)
   c:heal()
   expect(c:client { endpoints = c:await_leader() }:put("k", "v"))
 end }
@@ -84,11 +84,12 @@ has 'cures  *needless elections' stored.html
 gives 1 '^  fsync of at most 0.4 s' "$@" --resume-or-start
 
 test_case "the best changes are tried together"
-describe 'sites = { a = 2, b = 1 }, disk = { sync = 30*ms }, objectives = { write_gap = 5*s, write_latency = 25*ms }'
+describe 'sites = { a = 2, b = 1 }, disk = { sync = 30*ms }, load = { rate = 6 },
+    objectives = { write_gap = 5*s, write_latency = 25*ms }'
 gives 1 'takes the quorum' sweep --cluster d.lua --seeds 1
 is "the cure" '  fsync of 2 ms, with a p99 of 10 ms; 1 member in another site' "$(sed -n '/^Each of these/{n;p}' out)"
 
 test_case "if nothing helps, the sweep says so"
-describe 'network = { rtt = 20*ms }, objectives = { write_latency = 5*ms }'
+describe 'network = { rtt = 20*ms }, load = { rate = 6 }, objectives = { write_latency = 5*ms }'
 gives 1 '^None of the changes that were tried helps' sweep --cluster d.lua --seeds 1
 finish

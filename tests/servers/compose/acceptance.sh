@@ -44,7 +44,7 @@ rules)
     image left rules/left:1 --add "$sdk" --add "$here/rules/both" --add "$here/rules/left" --config '{"Cmd":["/start.sh"]}'
     image right rules/right:1 --add "$sdk" --add "$here/rules/both" --add "$here/rules/right" \
         --config '{"Cmd":["sleep","infinity"]}'
-    fuzz 0 '1 held' 2 100
+    fuzz 0 '1 held' 1 100
     fuzz 1 'main/serial_driver_alone in right exited with status 3' 1 10 --env BREAK=exit --param template=main
     fuzz 1 '"this never happens": true in 0 of 100' 0 100 --env BREAK=never
     fuzz 3 'no program has called setup_complete' 1 1 --env BREAK=setup

@@ -41,7 +41,6 @@ has 'replay .* --env INDIRECT@'
 has 's  tester  *note: main/serial_driver_fail ends'
 has 's  world .* a-service-with-a-long-name'
 ! grep '^ .*s  .*\<a[12]\>' out || fail "the timeline has numbers for names"
-signature=$(sed -n '/^new findings/{n;p;q;}' out)
 replays 1 "$failure"
 unset STATUS
 set -- "$@" --env STATUS=4
@@ -55,14 +54,16 @@ if command -v chromium >/dev/null; then # The page has a filter for each lane.
 fi
 gives 0 's  tester  *note: ' replay project/compose.yaml --images images --param duration=5s --seed 1
 
-echo "$signature" >known
+: >known
+gives 1 '^new findings' fuzz project/compose.yaml "$@" --seeds 1 --jobs 1 --known known
+sed -n '/^new findings/{n;p;q;}' out >known
 gives 0 '^known findings' fuzz project/compose.yaml "$@" --seeds 2 --jobs 1 --known known
 
 # Of the commands, only the failing one is needed.
-gives 1 'command main/serial_driver_fail on tester' explain project/compose.yaml "$@" --seed 1 --jobs 1
+gives 1 'command main/serial_driver_fail on tester' explain project/compose.yaml "$@" --seed 1 --runs 6 --jobs 1
 gives 1 'actions →' shrink project/compose.yaml "$@" --seed 1 -o small.lua
 has serial_driver_fail small.lua
-gives 1 "$failure" run small.lua --compose project/compose.yaml --images images --env STATUS=4
+gives 1 "$failure" run small.lua --compose project/compose.yaml --images images --env STATUS=4 --fail-fast --jobs 1
 
 # Shards add up to the whole. A variable from the environment does not keep a campaign from resuming.
 set -- project/compose.yaml --images images --param duration=5s --seeds 4 --jobs 1

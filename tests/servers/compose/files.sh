@@ -57,12 +57,12 @@ with 0 '1 held' 'user: "7"
 command: sh -c "cat /etc/passwd /proc/self/status >/tmp/own 2>/dev/null; . /usr/lib/sdk.sh; setup_complete"'
 ! grep 'was denied\|was not read' out || fail "found a note without a cause"
 touch project/compose.override.yml
-with 0 'note: compose.override.yml was not read' ''
+with 0 'warning: compose.override.yml was not read' ''
 rm project/compose.override.yml
 
 # Exits and health.
 with 0 '1 held' 'command: "true"'
-with 0 'excused exit.*app has a restart policy' 'restart: on-failure
+with 0 'which is allowed: app has a restart policy' 'restart: on-failure
 command: sh -c "test -e /again && exec sleep infinity; touch /again; exit 3"'
 with 1 'app exited unexpectedly: exit status 3' 'restart: on-failure:2
 command: sh -c "exit 3"'

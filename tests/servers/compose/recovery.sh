@@ -49,7 +49,7 @@ db 'sleep 47; touch /ill; sleep 60; rm /ill; exec sleep 1d' "$checked"
 fuzzed "unhealthy for a while" 0 '1 held' none
 
 db 'sleep 8; echo x >/data/file; echo giving up; exit 1' 'volumes: [/data], x-faultline: {exits: {disk_error: giving up}}'
-scripted "a declared message" 0 'excused exit: its disk returned' 'db:disk { error = { write = 1 } } sleep(5)'
+scripted "a declared message" 0 'which is allowed: its disk returned' 'db:disk { error = { write = 1 } } sleep(5)'
 scripted "the same without its cause" 1 'db exited unexpectedly' 'sleep(5)'
 db true 'x-faultline: {exits: {final: gone}}'
 fuzzed "an unknown state" 2 'compose.yaml:1: final: found "gone"' none

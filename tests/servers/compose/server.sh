@@ -24,8 +24,8 @@ scenario "a service reads what a client wrote" { run = function(c)
 end }
 END
 set -- --images images --server etcd --server-binary "$etcd" --seeds 1 --jobs 1
-gives 0 '1  health check of one' run case.lua "$@"
-gives 0 '^faults injected: .*partition' fuzz compose.yaml "$@" --faults partition --param duration=10s
+gives 0 '1  health check of one' run case.lua "$@" -v
+gives 0 '^faults injected: .*partition' fuzz compose.yaml "$@" --faults partition --param duration=10s -v
 has '^checkers: .* ran black-box'
 has 'no service runs etcd, so Faultline started its own members'
 

@@ -32,7 +32,7 @@ echo "ignored keys and unset variables are noted"
 app 'cpu_shares: 1, tty: true, privileged: false, cap_add: [IPC_LOCK], environment: {A: $NO_DATA, B: "${NO_LOG:-}"}'
 fuzzes 0 'ignored, .*: cpu_shares (compose.yaml:2)'
 has 'not set.*: NO_DATA (compose.yaml:2)'
-! grep 'note.*\(privileged\|NO_LOG\)' out || fail "found a note without a cause"
+! grep 'warning.*\(privileged\|NO_LOG\)' out || fail "found a note without a cause"
 
 echo "a CPU limit slows its service"
 for limit in 'cpus: 0.001' 'deploy: {resources: {limits: {cpus: "0.001"}}}'; do

@@ -28,8 +28,8 @@ on_subject 0 '^m1:101 ' --at m1:101@1s --stacks
 
 # The default is the violation. A process that has died is shown at its last instruction.
 on_subject 1 'exited unexpectedly' --param last=crash --stacks
-in_order 'thread [0-9]+ "subject": running' '^    fail_if_asked ' '^    put ' 'signal 11' \
-    '^debug it with' ' debug puts.lua --seed 1 .* --param last=crash'
+in_order 'thread [0-9]+ "subject": running' '^    fail_if_asked ' '^    put ' 'signal 11' '^debug it: .* debug last$'
+on_subject 1 ' debug puts.lua --seed 1 .* --param last=crash' --param last=crash -v
 on_subject 1 'v6' --param last=abort --run 'grep -a -o "v[0-9]" store'
 on_subject 1 '^m2:100 ' --param last=crash --at m2 --stacks
 on_subject 1 '^m1:100 .* at 0\.' --param last=crash --at @1s --stacks

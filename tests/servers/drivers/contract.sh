@@ -18,6 +18,8 @@ variant() { printf 'local d = require "memory_driver"; local get, put = d.get, d
 checks() { variant "$3" && want=$1 text=$2 && shift 3 && gives "$want" "$text" server d.lua "$@"; }
 # fuzzes STATUS PATTERN LUA
 fuzzes() { variant "$3" && gives "$1" "$2" fuzz --server d.lua --seeds 10 --jobs 1 --fail-fast; }
+# holds LUA
+holds() { variant "$1" && gives 0 '1 held' fuzz --server d.lua --seeds 3 --jobs 1; }
 # plays STATUS PATTERN BODY [DRIVER]
 plays() {
     echo "scenario 'case' { seeds = 1, run = function(c) local cli = c:client {}; $3 end }" >case.lua
@@ -34,7 +36,7 @@ ends 0 run scenarios/procedures/first-start.lua --server d.lua --server-binary r
 test_case ""
 
 checks 0 'nondeterminism: none in 4' ''
-gives 0 'needs membership changes' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1
+gives 0 'needs membership changes' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1 -v
 fuzzes 0 '2 scenarios: .* 0 did not' ''
 variant 'd.cluster = { members = 2, election = 200*ms }'
 gives 0 '9 held' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1
@@ -48,7 +50,7 @@ plays 3 'needs watches' 'cli:watch("a")'
 # Each guarantee finds its bug, and only if it is declared.
 stale='local old = {}; function d.get(m, k) local v = old[k]; old[k] = get(m, k); if now() < 9 then return v end return old[k] end'
 fuzzes 1 'not linearizable' "$stale d.guarantees = { 'history' }"
-fuzzes 0 '2 scenarios: .* 0 did not' "$stale d.guarantees = { 'durability', 'store', 'progress' }"
+holds "$stale d.guarantees = { 'durability', 'store', 'progress' }"
 fuzzes 1 'acknowledged write lost' 'd.guarantees = { "durability" }; function d.put(...) return random(9) == 1 or put(...) end'
 fuzzes 1 'compare-and-swap' 'function d.cas(m, k, old, new) local v = get(m, k); sleep(1*ms); return v == old and put(m, k, new) end'
 fuzzes 1 'members disagree' 'd.guarantees = { "store" }; function d.get(m, k) return m.id > 1 and get(m, k) or nil end'
@@ -62,7 +64,7 @@ plays 3 'final reads are impossible' 'c:await_healthy(); c[2]:crash()'
 variant 'function d.connect(m) local s = tcp(m, 80):send("x"); sleep(0.05); return s end
     function d.put(s, k, v) if k == "k" then s:send("y") end return put(s, k, v) end'
 plays 0 '1 held' 'c:await_healthy(); expect(not cli:put("k", "v"))'
-fuzzes 0 '2 scenarios: .* 0 did not' 'function d.put(...) return put(...) and random(3) > 1 or fail("lost reply") end'
+holds 'function d.put(...) return put(...) and random(3) > 1 or fail("lost reply") end'
 fuzzes 1 'not linearizable' 'function d.put(...) return put(...) and random(3) > 1 or reject("wrongly") end'
 checks 0 '^ok.*each operation' 'd.guarantees = { "history", "durability", "progress" } -- Only m3 writes.
     function d.put(m, ...) if m.id ~= 3 then redirect(m.id == 1 and "m3:80" or nil) end return put(m, ...) end'

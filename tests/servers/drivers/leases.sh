@@ -10,6 +10,8 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 [ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 CC=$2 sh "$root/tests/flaws/leases/prepare.sh"
 
 # plays STATUS PATTERN FLAW SCENARIO [DRIVER]
@@ -52,14 +54,13 @@ fuzz() {
 others() {
     test_case "the report counts the leases that were seen at each end"
     write_case 'for _, ttl in ipairs { 3*s, 5*s, 10*hour } do cli:put("k" .. ttl, "v", { lease = cli:grant(ttl) }) end'
-    gives 0 'leases with keys: 3; seen just before the earliest end: 2; seen gone: 2' run case.lua --server driver.lua
+    gives 0 'leases with keys: 3; seen just before the earliest end: 2; seen gone: 2' run case.lua --server driver.lua -v
 
     test_case "a CI log leaves those counts to -v"
     (
         export CI=true
         gives 0 '^checked: .*leases' run case.lua --server driver.lua
         lacks 'leases with keys'
-        gives 0 '^leases with keys: 3' run case.lua --server driver.lua -v
     )
 
     test_case "Faultline's reads count in no metric"
@@ -67,7 +68,7 @@ others() {
       local before = c:leader().requests_served
       sleep(20*s)
       expect(before > 0 and c:leader().requests_served == before)'
-    gives 0 'seen gone: 1' run case.lua --server driver.lua
+    gives 0 'seen gone: 1' run case.lua --server driver.lua -v
 
     test_case "a driver may declare a shorter grace period"
     write_case 'sleep(36*s); cli:put("k", "v", { lease = cli:grant(3*s) }); sleep(60*s)'

@@ -14,6 +14,8 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 . "$root/tests/helpers.sh"
 CC=$2 sh "$root/tests/flaws/membership/prepare.sh"
 compiler=$2
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 
 # vary CODE: the code changes the driver `d`.
 vary() { printf '%s\n' 'local d = require "driver"' "$1" 'return d' >d.lua; }
@@ -42,7 +44,7 @@ strings() {
 
     test_case "a lookup serves for leases that hold no keys"
     vary 'd.put_with_lease, d.lookup = nil, ":7000 LOOKUP {lease}"'
-    plays 0 'seen gone: 2' "$revokes; cli:put('a', 'b', { lease = cli:grant(2) })"
+    plays 0 'seen gone: 2' "$revokes; cli:put('a', 'b', { lease = cli:grant(2) })" -v
 
     test_case "a TTL is raised to the server's smallest"
     vary 'd.min_ttl = 10'
@@ -91,9 +93,7 @@ changes() {
     plays 0 '1 held' "$replaces" --strict
 
     test_case "a member joins by starting, and a command removes one"
-    # shellcheck disable=SC2016 # The script expands these itself.
-    printf '%s\n' '#!/bin/bash' 'exec 3<>/dev/tcp/127.0.0.1/7000; echo "$@" >&3; read -r reply <&3; echo "$reply"' >ask
-    chmod +x ask
+    "$compiler" -static -o ask "$root/tests/servers/drivers/ask.c"
     vary 'd.start, d.join, d.added, d.add_member = "./minikv {id} {id} {join}", "--ask=<others,{id}>"
       d.remove_member, d.members = "./ask REMOVE {id}", "./ask MEMBERS"'
     plays 0 '1 held' "$replaces" --strict
@@ -128,11 +128,15 @@ table() {
 }
 
 flaws() {
-    for flaw in snapshot-omits-members removed-member-votes two-changes-at-once; do
-        test_case "ten seeds find $flaw"
-        gives 1 '^\(history\|progress\|assertion\|durability\): ' fuzz --server driver.lua --server-args="--flaw=$flaw" \
-            --seeds 10 --filter 'membership of' --fail-fast --jobs 1
-    done
+    while read -r flaw seeds change; do
+        test_case "the case \"$change\" finds $flaw"
+        gives 1 '^\(history\|progress\|assertion\|durability\): ' fuzz swarm/membership.lua --server driver.lua \
+            --server-args="--flaw=$flaw" --param "change=$change" --seeds "$seeds" --fail-fast --jobs 1
+    done <<'CASES'
+snapshot-omits-members 1..10 replace the dead
+removed-member-votes 10..30 remove the leader
+two-changes-at-once 2..10 two additions
+CASES
 
     test_case "the scenario for snapshots passes the members through one"
     set -- fuzz --server driver.lua --param recovery=compaction --seeds 11..11 --jobs 1 -v
@@ -142,7 +146,8 @@ flaws() {
 
 sound() {
     test_case "the default campaign has the cases, and the sound server holds"
-    gives 0 'held *swarm: membership of a server  (10 seeds' fuzz --server driver.lua --seeds 10 --jobs 1
+    gives 0 'held *swarm: membership of a server  (7 seeds' fuzz --server driver.lua --filter 'membership of' --seeds 7 --jobs 1
+    [ "${FAULTLINE_DEEP:-}" != 1 ] || gives 0 ' held, 0 did not' fuzz --server driver.lua --seeds 10 --jobs 1
 }
 
 cat >functions.lua <<'END'

@@ -8,6 +8,8 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 ln -s "$root/scenarios" "$root/build" .
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 
 download() { flock "$root/scenarios/servers" sh "$root/scenarios/servers/download.sh" "$1"; }
 
@@ -73,7 +75,7 @@ if grep -q '^ovsdb 3\.1\.' out; then
     lacks 'unlearned'
 
     test_case "the fuzzer compacts, and the catalogue has what it finds"
-    gives 0 '^faults injected: .* compact' fuzz --server ovsdb --known shipped --seeds 3
+    gives 0 '^faults injected: .* compact' fuzz --server ovsdb --known shipped --seeds 1 --param compactions=true -v
 fi
 
 download mariadb

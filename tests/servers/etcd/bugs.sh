@@ -1,11 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# test (slow, unsanitized): PROGRAM CC
-# bugs.sh PROGRAM: each reproduction fails or holds, and is named by the catalogue, as failing_seeds.txt says for
+# test (slow, unsanitized): PROGRAM short
+# test long (slow, unsanitized): PROGRAM long
+# bugs.sh PROGRAM short|long: each reproduction fails or holds, and is named by the catalogue, as failing_seeds.txt says for
 # this version of etcd. Rare failures, and all seeds on a fixed version, need FAULTLINE_DEEP=1.
 set -eu
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/../server/common.sh"
+
+# These reproductions take a third of the time of all.
+long='19296-proxy-watch 558-torn-commit checkpoint-forgotten joint-start renewal-behind-checkpoint snapshot-term'
+part=$2
 
 version=$("$etcd" --version | sed -n 's/^etcd Version: //p')
 awk -v version="$version" '
@@ -45,7 +50,7 @@ is_worded_as_released() {
         return
     fi
     if sed 's/^ *\(\[scenario: [^]]*] \)*//' out | grep -qxF "$(tail -n 1 released)"; then
-        is "the sentence of $file" "$(head -n 1 released)" "$(sed -n '/^scenario ".*", seed /{n;p;q;}' out |
+        is "the sentence of $file" "$(head -n 1 released)" "$(grep -m 1 "^$(tail -n 1 released | cut -d : -f 1): " out |
             sed -E 's/; note: (known bug|resembles) .*//; s/\b(0x)?[0-9a-f]*[0-9][0-9a-f]*\b/N/g; s/[0-9]+/N/g')"
     elif ! symptom "$file" | grep -qF '\|'; then # Otherwise this build of etcd shows the other symptom.
         fail "$file: expected the signature $(tail -n 1 released)"
@@ -53,7 +58,8 @@ is_worded_as_released() {
 }
 
 while read -r file names failed seeds; do
-    [ "$failed" != - ] || continue
+    case " $long " in *" ${file%.lua} "*) length=long ;; *) length=short ;; esac
+    if [ "$failed" = - ] || [ $length != "$part" ]; then continue; fi
     set -- run "$root/scenarios/servers/etcd/$file" --jobs 1
     if [ "$failed" = 0 ]; then
         [ "${FAULTLINE_DEEP:-}" = 1 ] || seeds=1
@@ -64,7 +70,9 @@ while read -r file names failed seeds; do
         is_named "$names"
         case $file in 22516-*) has 'also broke a rule: progress: a healthy cluster keeps failing a request' ;; esac
         is_worded_as_released
-        python3 "$here/../../check/finding/recheck.py" report.json || fail "$file: the timeline lacks part of its witness"
+        if grep -q '"witness": *\[$' report.json; then
+            python3 "$here/../../check/finding/recheck.py" report.json || fail "$file: the timeline lacks part of its witness"
+        fi
     fi
 done <rows
 

@@ -7,7 +7,7 @@ set -eu
 . "$(dirname "$0")/../server/common.sh"
 
 set -- # The scenarios in load/ carry no claims.
-for name in bootstrap discovery followers leader majority partition; do
+for name in bootstrap discovery follower leader majority partition; do
     set -- "$@" "$root/scenarios/servers/claims/$name.lua"
 done
 on_etcd 0 '^claim  *built-in  *etcd 3' run "$@" --claims --seeds 1 --jobs 1

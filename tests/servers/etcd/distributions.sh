@@ -113,6 +113,6 @@ on_etcd 0 'lists no members, so 3 were assumed' run three.lua --server-config so
 
 test_case "the timeout of k3s misses an objective of 3 s"
 echo 'return { objectives = { write_gap = 3*s } }' >gap.lua
-gives 1 'write_gap' run --cluster gap.lua --server-config rke2.yaml --filter 'leader loses' --seeds 1 --jobs 1
+gives 1 'writes stop for (at most 3.0 s): missed' run --cluster gap.lua --server-config rke2.yaml --filter 'leader loses' --seeds 1 --jobs 1
 has_no_secret out
 finish

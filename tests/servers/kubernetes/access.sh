@@ -7,7 +7,7 @@ set -eu
 . "$(dirname "$0")/common.sh"
 
 test_case "peers connect through Services that map their port"
-manifest mapped-ports
+manifest mapped-ports "$pair"
 one_seed 0 held 1
 
 test_case "the peers' Services have a wrong target"
@@ -57,7 +57,7 @@ cause advertise-client-urls 'advertise its name under a headless Service'
 remedy 's/localhost/$(POD).peers/'
 
 test_case "a NetworkPolicy blocks the peers"
-manifest sound
+manifest sound "$pair"
 add policy
 one_seed 1 'the bootstrap never ends' 1
 cause podSelector 'allow ingress on port 2380'
@@ -71,7 +71,7 @@ edit 's/ingress: .{/&from: [{podSelector: {matchLabels: {role: client}}}], /'
 one_seed 0 'the NetworkPolicy store restricts port 2379' 1
 
 test_case "the manifest is for another cluster domain"
-manifest domain
+manifest domain "$pair"
 one_seed 1 'cannot look up store-..peers.default.svc.k8s.example.*pass --cluster-domain k8s.example' 1
 option=--cluster-domain=k8s.example
 one_seed 0 held 1

@@ -9,16 +9,16 @@ set -eu
 
 test_case "a sound manifest holds"
 manifest sound
-one_seed 0 held 1 bootstrap=late operation=rollout ending=redeploy
+one_seed 0 held 1 bootstrap=late operation=rollout ending=redeploy audit=catch_up,serve workloads=registers
 
 test_case "OrderedReady blocks the bootstrap"
-manifest ordered-ready 's/^  replicas: 3/  podManagementPolicy: OrderedReady\n&/'
+manifest ordered-ready "s/^  replicas: 3/  podManagementPolicy: OrderedReady\\n&/; $pair"
 one_seed 1 'the bootstrap never ends' 1
 cause podManagementPolicy: 'set podManagementPolicy: Parallel'
 remedy 's/: OrderedReady/: Parallel/'
 
 test_case "a Service hides the pods that are not ready"
-manifest unpublished
+manifest unpublished "$pair"
 one_seed 1 'the bootstrap never ends' 1
 cause '^spec:' 'set publishNotReadyAddresses: true'
 remedy '/clusterIP: None/a\  publishNotReadyAddresses: true'
@@ -27,8 +27,9 @@ test_case "the liveness probe needs a quorum"
 manifest liveness-quorum
 one_seed 1 'a probe killed a member that lacked only a quorum' 1 outage=majority
 cause livenessProbe: 'livenessProbe fails without a quorum'
-killed_at=$(sed -n '/livenessProbe kills it/{s/^ *\([0-9.]*\)s.*/\1/p;q;}' out)
-has "^at ${killed_at:-never}[0-9]*s of simulated time"
+grep -B 1 '^expect: ' out >last_row # The run ends at the first kill.
+has 'livenessProbe kills it' last_row
+is "the kills" 1 "$(grep -c 'livenessProbe kills it' out)"
 remedy '/livenessProbe/s|/health|/metrics|'
 
 test_case "the data is on an emptyDir"

@@ -3,7 +3,7 @@
 # Shared by the tests that run etcd on the manifests in cases/. Each runs one seed, with only the phases that it needs.
 # shellcheck source=tests/servers/compose/common.sh
 . "$(dirname "$0")/../compose/common.sh"
-flock "$DEBS" sh "$root/scenarios/compose/etcd/image.sh" images/etcd.tar
+etcd_image
 
 # manifest CASE [EDIT]: writes CASE.yaml. Debian's etcd may lack /readyz and /livez, so it gets paths that mean the same.
 manifest() {
@@ -16,7 +16,7 @@ one_seed() {
     wanted=$1 text=$2 seed=$3
     shift 3
     settings=$*
-    for setting in bootstrap=none operation=none outage=none ending=none duration=0; do
+    for setting in bootstrap=none operation=none outage=none ending=none duration=0 audit=none workloads=; do
         case " $settings" in *" ${setting%=*}="*) ;; *) settings="$settings $setting" ;; esac
     done
     set --
@@ -45,6 +45,6 @@ remedy() {
     one_seed 0 held "$seed" $settings
 }
 
-# An edit for the cases that need only one member, which costs less.
+# Edits for the cases that need only one member or two, which cost less.
 # shellcheck disable=SC2034
-alone='s/replicas: 3/replicas: 1/; s/,store-1=.*//'
+alone='s/replicas: 3/replicas: 1/; s/,store-1=.*//' pair='s/replicas: 3/replicas: 2/; s/,store-2=.*//'

@@ -76,7 +76,7 @@ serves 0 '1 held' 'lifecycle: {postStart: {httpGet: {port: 8080, path: /missing}
 serves 1 '^likely cause: web.yaml:9: postStart' 'lifecycle: {postStart: {httpGet: {port: 8081}}}'
 
 test_case "the fuzzer replaces pods, and replays"
-gives 0 'faults injected: .*delete' fuzz "$here/pods.yaml" --images images --seeds 1 --jobs 1 --faults delete --verify
+gives 0 'faults injected: .*delete' fuzz "$here/pods.yaml" --images images --seeds 1 --jobs 1 --faults delete --verify -v
 
 test_case "a Compose file has no pods"
 echo 'services: {a: {image: "box:test", command: sleep 1000}}' >compose.yaml

@@ -27,13 +27,13 @@ edit '/^      containers:/i\      automountServiceAccountToken: false'
 one_seed 1 '^expect: the bootstrap never ends.*namespace.*No such file' 1
 
 test_case "a script that loops is named, with its command"
-manifest namespace-file "$alone; s|space=.cat.*|until /bin/cat /$(printf %0150d 0) /absent; do :; done|"
+manifest namespace-file "$alone; s|space=.cat.*|until /bin/cat /$(printf %0150d 0) /absent; do usleep 90000; done|"
 one_seed 1 '^likely cause: .*the script of store-0 has run ./bin/cat /0*\.\.\.0* /absent. [0-9]* times' 1
 
 test_case "etcd is deleted before it handles SIGTERM"
 manifest sound
 gives 0 held replay "$here/early_stop.lua" --deployment "$file" --server etcd --images images --seed 1
-! grep 'excused exit' out || fail "the exit was taken for its own"
+! grep 'which is allowed' out || fail "the exit was taken for its own"
 
 test_case "etcdctl on a peer port blinds no checker"
 manifest sound "s/livenessProbe: .*/startupProbe: {exec: {command: [sh, -c, 'sleep 2; etcdctl --endpoints store-0.peers:2380 member list; true']}, timeoutSeconds: 20}/"

@@ -28,7 +28,7 @@ app() { echo "c:app { 'greedy', '$1', '$2', keys = {}, ${3:-} }"; }
 
 killed="out of memory: greedy was killed for using more than the machine's 64 MiB"
 uses 0 '1 held' "$(app leak 62)"
-uses 1 "^assertion: a1.*$killed" "$(app leak 70)"
+uses 1 "^assertion: a1.*$killed" "$(app leak 70)" -v
 has '^at 0.63' # With its stack, the 64th block is too much.
 uses 1 "^assertion: m1.*$killed" '' --server-args 'leak 70'
 uses 1 "$killed" "$(app child 70 'may_exit = true')"
@@ -37,9 +37,9 @@ uses 0 '1 held' "$(app reserved 62)"
 uses 1 "$killed" "$(app reserved 80)"
 uses 0 '1 held' "$(app reused 200)"
 # The second is cut short to protect the host, and dies at the same time.
-uses 1 "$killed" "$(app once 70)"
+uses 1 "$killed" "$(app once 70)" -v
 when=$(grep '^at ' out)
-uses 1 "$killed" "$(app once 16384)"
+uses 1 "$killed" "$(app once 16384)" -v
 has "$when"
 uses 3 'running out of the machine.s 64 MiB of memory, but too many of its pages hold only zeros' "$(app zeros 16384)"
 

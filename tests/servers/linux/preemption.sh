@@ -6,6 +6,7 @@ set -eu
 guest=$(realpath -e "$2")
 # shellcheck source=tests/helpers.sh
 . "$(dirname "$0")/../../helpers.sh"
+export CI=true # The console then has the whole replay line.
 [ "${FAULTLINE_DEEP:-}" = 1 ] || export FAULTLINE_COMPUTE_MS=500
 cp "$guest" guest
 cat >driver.lua <<'END'

@@ -25,7 +25,7 @@ on_etcd 2 'needs one scenario' replay cases.lua --seed 1 --native
 on_etcd 2 'persisted needs the simulation' run cases.lua --native --checks +persisted
 
 test_case 'a simulated failure offers the command only where it applies'
-on_etcd 1 '^confirm it on real Linux with: .* replay .* --native$' run cases.lua --scenario fails
+on_etcd 1 '^try real Linux: .* replay last --native$' run cases.lua --scenario fails
 on_etcd 1 'the key is absent' run cases.lua --scenario 'fails after a clock jump'
 lacks --native
 gives 1 'the run is native' run cases.lua --scenario 'fails differently'
@@ -34,7 +34,7 @@ lacks --native
 skip_unless_allowed
 
 test_case 'a scenario that needs the simulation says why'
-on_native_etcd 3 ' 0 held, 0 did not' run refused.lua --jobs 1
+on_native_etcd 3 ' 0 held, 0 did not' run refused.lua --jobs 1 -v
 sed -n 's/^case("\([^"]*\)".*/\1/p' refused.lua | while read -r name; do
     has "needs .*$name.*, which a native run lacks"
 done

@@ -145,7 +145,7 @@ echo 'scenario "forget" { seeds = 1, run = function(c)
   c:heal()
 end }' >forget.lua
 for loss in wipe truncate; do
-    gives 0 'exempted: a member that had lost its data' run forget.lua --server strict.lua --server-args stream --param loss=$loss
+    gives 0 "could not fully check Raft's safety: a member that had lost its data" run forget.lua --server strict.lua --server-args stream --param loss=$loss
 done
 gives 1 'persisted: entries forgotten' run forget.lua --server strict.lua --server-args 'stream memory'
 finish

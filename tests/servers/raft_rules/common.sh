@@ -7,6 +7,8 @@ root=${here%/tests/*}
 . "$root/tests/helpers.sh"
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
 [ -x /usr/bin/python3 ] || skip "needs /usr/bin/python3"
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 
 # declare_raft DRIVER: writes raft.lua, which is that driver with `protocol = "raft"`.
 declare_raft() { echo "local d = require '${1%.lua}'; d.protocol = 'raft'; return d" >raft.lua; }

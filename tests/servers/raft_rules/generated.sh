@@ -21,7 +21,7 @@ gives 1 'which no message had brought it' run rivals.lua --server raft.lua --ser
 lacks '^cause: .*acknowledged entry'
 
 first=$((${FAULTLINE_LAW_SEED:-1} % 1000000 * 1000))
-count=2
+count=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || count=100
 for dialect in $(seq $first $((first + count - 1))); do
     test_case "dialect $dialect: $(./generated.py 0 3 "$dialect")"

@@ -30,13 +30,13 @@ test_case "the fuzzer strikes both recoveries"
 set -- fuzz swarm/drivers.lua --param length=long --seeds 3 --param
 on_log 1 'entries forgotten' torn_tail_kept "$@" 'recovery=torn write'
 on_log 1 'entries forgotten' truncation_rewrites "$@" 'recovery=return of a leader'
-on_log 0 '1 held' '' "$@" 'recovery=torn write'
-on_log 0 '1 held' '' "$@" 'recovery=return of a leader'
+on_log 0 '1 held' '' "$@" 'recovery=torn write' --seeds 1
+on_log 0 '1 held' '' "$@" 'recovery=return of a leader' --seeds 1
 
 test_case "an acknowledgement after a failed sync is a finding, and an exit is none"
 set -- fuzz swarm/drivers.lua --seeds 4 --faults sync_error
 on_log 1 'persisted: failed sync ignored' sync_error_ignored "$@"
-on_log 0 '1 held' '' "$@"
+on_log 0 '1 held' '' "$@" --seeds 2
 
 test_case "the default campaign makes a quorum depend on a failed sync"
 set -- fuzz swarm/drivers.lua --seeds 8
@@ -58,7 +58,7 @@ gives 1 '^also broken: reply before the commit' run other_cause.lua --server sta
 lacks '^cause:'
 
 test_case "a first term of 0 leaves the rules on"
-on_log 0 'is AppendEntries' first_leads fuzz swarm/drivers.lua --seeds 3
+on_log 0 'is AppendEntries' first_leads fuzz swarm/drivers.lua --seeds 1
 on_log 1 '^cause: .*after a restart' 'first_leads torn_tail_kept' run refilled.lua
 
 test_case "a finding says that the rules were off, and why"

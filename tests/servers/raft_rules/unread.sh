@@ -59,7 +59,7 @@ for percent in 50 100; do
     restart 3 "only [0-9]* of the members' [0-9]* messages could be read; first, m. sent m. .x"
 done
 
-seeds=3
+seeds=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=100
 for change in digest pack=2 pack=30; do
     test_case "with $change, a sound server is never violated"

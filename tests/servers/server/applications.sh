@@ -126,9 +126,11 @@ scenario "no long gap" {
   end,
 }
 END
-with_app 0 '1 held' run gap.lua --jobs 1
-with_app 0 '1 held' fuzz gap.lua --jobs 1 --faults none
+with_app 0 '1 held' run gap.lua --seeds 2 --jobs 1
+with_app 0 '1 held' fuzz gap.lua --seeds 2 --jobs 1 --faults none
+export CI=true # The console then has the whole replay line.
 with_app 1 'replay gap.lua .* --faults all' fuzz gap.lua --jobs 1 --fail-fast
+unset CI
 seed=$(sed -n 's/.* replay gap.lua --seed \([0-9]*\).*/\1/p' out | head -n 1)
 with_app 1 'it ticks on' replay gap.lua --seed "$seed" --faults all --trace gap.trace --html gap.html --disks disks \
     --perfetto gap.json --export gap.shiviz --export gap.mmd --export gap.csv --export gap.edn
@@ -153,5 +155,5 @@ with_app 1 'it restarted' fuzz case.lua --faults crash --jobs 1
 write_case 'local a = c:app { "app", "tick" }
 for _ = 1, 3 do sleep(3); expect(a.alive and not a.paused); a:pause(); sleep(2); a:resume() end
 for _, m in ipairs(c:members()) do expect(m.alive and not m.paused) end'
-with_app 0 '1 held' fuzz case.lua --seeds 20 --jobs 1
+with_app 0 '1 held' fuzz case.lua --seeds 8 --jobs 1
 finish

@@ -5,6 +5,7 @@
 set -eu
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/common.sh"
+export CI=true # The console then has the whole replay line.
 
 write_case 'local cli = c:client() cli:put("a", 1) cli:put("k", "v") sleep(0.3) expect(cli:get("k") == "w")'
 on_etcd 1 'server-build 3\.[0-9.]*+[0-9a-f]\{12\}' run case.lua --json r.json --html r.html --db r.db \

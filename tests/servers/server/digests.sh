@@ -17,6 +17,7 @@ done
 set -- "$program" "$@"
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/common.sh"
+export CI=true # The console then has the whole replay line.
 shift
 records=$here/digests.txt
 

@@ -12,7 +12,7 @@ c:app { "etcdctl", "put", "b/k", "2", keys = KEYS, may_exit = true }:await("OK")
 for keys in "'a/'" "{ 'a/', 'b/' }" nil; do
     write_case "local KEYS = $keys; $overwrite"
     on_etcd 0 '1 held' run case.lua
-    ! grep -q exempted out || fail "keys = $keys: a checker was exempted"
+    ! grep -q 'could not fully check' out || fail "keys = $keys: a checker was exempted"
 done
 
 write_case 'c:await_healthy(); expect(c:endpoints() == "http://m1:2379")

@@ -87,10 +87,13 @@ has 'faultline help verdicts#a-request-is-not-emulated'
 is "warnings" 1 "$(grep -c 'warning: .*--program sleep' out)"
 
 begin raft raft.py
+cp out advice
 follow 1 fuzz --jobs 1
 has 'leader lacks a committed entry'
-has 'votes for .*, although its log ends in term'
 fits 35
+mv advice out # In that first failure, the voter has not yet reported the entry that the candidate lacks.
+follow 1 fuzz --jobs 1 --filter everything --seeds 10..40
+has 'votes for .*, although its log ends in term'
 
 test_case "a tutorial's files are copied whole, and nothing is overwritten"
 cd "$work"

@@ -5,6 +5,7 @@
 set -eu
 # shellcheck source=tests/campaign/timeline/common.sh
 . "$(dirname "$0")/../../campaign/timeline/common.sh"
+export CI=true # The console then has the whole replay line.
 
 identifies_member() {
     on_member 1 violated run case.lua --json r.json

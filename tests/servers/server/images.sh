@@ -8,6 +8,7 @@ for tool in umoci skopeo musl-gcc; do
 done
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/common.sh"
+export CI=true # The console then has the whole replay line.
 export XDG_CACHE_HOME="$work/cache"
 quietly() { "$@" >out 2>&1 || fail "$*"; }
 

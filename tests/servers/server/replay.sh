@@ -7,6 +7,7 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 [ "$(uname -m)" = x86_64 ] || { echo "skipped: server binaries need x86-64"; exit 77; }
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
+export CI=true # The console then has the whole replay line.
 cp "$root/tests/servers/server/drivers/memory_driver.lua" .
 mkdir -p root/usr/bin root/etc
 "$2" -o root/usr/bin/show "$root/tests/servers/server/drivers/show.c"

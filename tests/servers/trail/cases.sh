@@ -6,6 +6,8 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
 . "$here/../../helpers.sh"
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
 cp "$here"/cases/* .
 

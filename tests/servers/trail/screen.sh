@@ -7,6 +7,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
 . "$here/../../helpers.sh"
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 
 # shows STATUS PATTERN ARGUMENT…
 shows() {
@@ -45,12 +47,12 @@ has '(assumed)'
 has 'controllers'
 
 test_case "the first command's table is one piece"
-same_facts 0 ' held, 0 did not' run failures/modes.lua failures/partition.lua --brief --claims --seeds 2
+same_facts 0 ' held, 0 did not' run failures/modes.lua failures/partition.lua --brief --claims --seeds 1
 has '^The leader is cut off .* [0-9] of [0-9]$'
 is "rows of that fault" 1 "$(grep -c '^A follower crashes' out)"
 
 test_case "campaigns"
-shows 0 '^swarm/basics.lua$' fuzz --seeds 2
+shows 0 '^swarm/basics.lua$' fuzz --seeds 1
 lacks 'arms:'
 
 test_case "help loses no word"

@@ -220,7 +220,7 @@ static bool compare(const struct campaign *campaign, const struct comparison *co
 
 static int compare_all(const struct campaign *campaign, const char *data, const char *folder)
 {
-    const char *filter = campaign->options->plan.filter;
+    const char *filter = campaign->options->plan.filters[0];
     size_t good = 0;
     size_t count = 0;
     for (size_t i = 0; i < COMPARISONS; i++) {
@@ -256,7 +256,7 @@ int main(int argc, char **argv)
             options.plan.seed_first = 1;
             options.plan.seed_last = strtoull(argv[i + 1], NULL, 10);
         } else if (strcmp(argv[i], "--filter") == 0) {
-            options.plan.filter = argv[i + 1];
+            options.plan.filters[0] = argv[i + 1];
         } else if (strcmp(argv[i], "--server-binary") == 0) {
             const char *binary = argv[i + 1];
             const struct server_options etcd = {.name = "etcd", .binaries = &binary, .binary_count = 1};

@@ -7,13 +7,12 @@
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 program=$1
-if [ "$2" = core ]; then
-    exec python3 -B "$here/compare.py" "$program"
-fi
+target=$2
 
 # Under heavy loss, the median of three seeds is too noisy for its range. The deep test takes compare.py's eleven.
 set -- --seeds 3 leader-8 partition-30
 [ "${FAULTLINE_DEEP:-}" != 1 ] || set --
+[ "$target" != core ] || exec python3 -B "$here/compare.py" "$program" "$@"
 binaries=${FAULTLINE_ETCD:-$here/../../../build/servers/etcd/usr/bin/etcd}:${FAULTLINE_ETCD_VERSIONS:-}
 IFS=:
 for etcd in $binaries; do

@@ -7,6 +7,6 @@ scenario "random faults" {
     c:load { clients = 3, rate = param("rate", 100), value = 1*KiB }
     sleep(6*s)
     spawn(function() c:add_member { learner = true } end)
-    c:nemesis { kinds = { "crash", "power_off", "isolate", "pause" }, every = 8*s, during = 40*s }
+    c:nemesis { kinds = { "crash", "power_off", "isolate", "pause" }, every = 8*s, during = param("during", 40*s) }
   end,
 }

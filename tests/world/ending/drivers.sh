@@ -18,12 +18,12 @@ rot='expect(cli:put("k", "v")); m:disk { rot = 1 }'
 on_kv 1 "$unexpected" "$rot; cli:get('exit')"
 
 # Delivered damage does, and every report counts the exit.
-on_kv 0 '1 excused exit: its disk returned an error' "$failed_put; m:restart()" --server-args=--die-on-error \
+on_kv 0 'm1 exited, which is allowed: its disk returned an error' "$failed_put; m:restart()" --server-args=--die-on-error \
     --json r.json --html r.html --junit r.xml --db r.db
 has '"excused_exits": 1' r.json
 "$faultline" report r.db -o stored.html
 for report in r.html r.xml stored.html; do has '1 excused exit' $report; done
-on_kv 0 '1 excused exit: its disk lost or corrupted' "$rot; cli:get('k'); m:restart()" --server-args=--check-values \
+on_kv 0 'm1 exited, which is allowed: its disk lost or corrupted' "$rot; cli:get('k'); m:restart()" --server-args=--check-values \
     --checks assertion
 on_kv 1 'note: bits were flipped on m1, in k at byte 0' "$rot; cli:get('k')"
 has 'bits rot in k at byte 0'
@@ -53,13 +53,13 @@ write_case 'c:client():put("k", "v")'
 gives 3 'ever became ready' run case.lua --server d.lua --server-args=--hang
 variant 'local v = {}; function d.get(_, k) return v[k] end; function d.put(_, k, x) v[k] = x; return true end'
 gives 1 'succeeded without network traffic' server d.lua
-on_kv 0 'exempted: .*without network traffic' ''
+on_kv 0 'could not fully check .*without network traffic' ''
 variant ''
 on_kv 0 'examined: history [1-9][0-9]* replies' 'cli:put("k", "v")' -v
 
 # Crashes that differ only in their place have different signatures.
 for key in null null2 abort handled; do
-    on_kv 1 'exited unexpectedly: signal [0-9]* \[at serve (kv+0x[0-9a-f]*)\]' "cli:get('$key')"
+    on_kv 1 'exited unexpectedly: signal [0-9]* \[at serve (kv+0x[0-9a-f]*)\]' "cli:get('$key')" -v
     grep '^  .scenario: .*] assertion: ' out >>signatures
 done
 [ "$(sort -u signatures | wc -l)" = 4 ] || fail "expected four signatures: $(cat signatures)"

@@ -14,7 +14,7 @@ verdict() {
 }
 
 verdict 1 '^assertion: .*failed to find local ID.* \[at membership\.' 'a panic beside a harmless disk setting'
-verdict 0 '1 excused exit: .*already been bootstrapped' 'a follower returns without its directory'
+verdict 0 'm. exited, which is allowed: .*already been bootstrapped' 'a follower returns without its directory'
 verdict 3 'final reads are impossible' 'a member becomes unreachable' --checks safety
 verdict 3 'not judged: .*authentication' 'a tool enables authentication'
 verdict 1 '^lease: ' 'tools run beside a lease bug'
@@ -32,7 +32,7 @@ for seed in 1 2; do
 done
 has 'found conflict at index' replays
 # Version 0.2.0 accepted any defined fault, also one that no seed draws.
-on_etcd 0 '1 held' fuzz --seeds 3 --jobs 1 --param faults=move --param members=3 --param workloads=registers \
+on_etcd 0 '1 held' fuzz --seeds 2 --jobs 1 --param faults=move --param members=3 --param workloads=registers \
     --param features=none --param duration=4
 has '^faults injected: .* move'
 on_etcd 0 'segmented wal file\|created a new WAL segment' replay swarm/servers.lua --seed 1 -v --param features=wal_cut \

@@ -12,10 +12,11 @@ has '"link change": 1' r.json
 "$faultline" report r.db -o stored.html
 for page in r.html stored.html; do has '1 crash, 2 pause, 1 storm' $page; done
 
-on_kv 3 'note: a disk was set to fail or be full, but no operation failed' 'm:disk { error = { write = 1 } } sleep(1) m:disk { error = { write = 0 } }'
+on_kv 3 'note: a disk was set to fail or be full, but no operation failed' \
+    'm:disk { error = { write = 1 } } sleep(1) m:disk { error = { write = 0 } }' -v
 has '^faults injected: 1 disk_error$'
 on_kv 0 '1 held' 'm:disk { error = { write = 1 } } cli:put("k", "v") m:disk { error = { write = 0 } } expect(cli:put("k", "v"))'
-! grep -q note: out || fail "the disk fault had an effect"
+! grep -q 'no operation failed' out || fail "the disk fault had an effect"
 
 # Bit rot needs synced data, and a power loss concerns only the disk.
 tools='--program /bin/sh --program /bin/mkdir'
@@ -25,7 +26,7 @@ echo 'scenario "rot" { seeds = 1, arms = { "bit rot" }, run = function(c)
 end }' >rot.lua
 # shellcheck disable=SC2086
 gives 1 'faults not injected: bit rot' run rot.lua --server d.lua $tools
-has 'note: bit rot flipped nothing'
+has '^warning: bit rot flipped nothing'
 
 write_case 'expect(c:client():put("k", "v"))'
 gives 0 '1 held' run case.lua --server d.lua
@@ -56,11 +57,11 @@ fuzzer 2 'no script uses the parameter "fault"' --param fault=crash
 fuzzer 2 'no script uses the parameter "feature"' --param feature=tls
 fuzzer 2 'found no --param upgrade' --param downgrade=true
 fuzzer 2 'disk_error needs at least three members' --param members=1 --param faults=disk_error,disk_full
-fuzzer 2 'ruin exists only in' --param members=3 --param faults=ruin,replace
+fuzzer 2 'disk_failure exists only in' --param members=3 --param faults=disk_failure,replace
 fuzzer 0 'faults injected: .*skew' --param members=1 --param faults=clock
-fuzzer 3 'faults injected: none' --param members=3 --param faults=crash --param duration=2
+fuzzer 3 'faults injected: none' --param members=3 --param faults=crash --param duration=2 -v
 # After etcd has exited on a disk error, its machine reboots.
-fuzzer 0 'excused exits*: its disk returned an error' --param members=3 --param faults=disk_full
+fuzzer 0 'which is allowed: its disk returned an error' --param members=3 --param faults=disk_full
 count() { sed -n "s/^faults injected:.* \([0-9]*\) $1.*/\1/p" out; }
 is 'power losses' "$(count disk_full)" "$(count power_off)"
 finish

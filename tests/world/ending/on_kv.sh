@@ -2,7 +2,7 @@
 # shellcheck shell=sh
 # Shared by the tests that run kv.c. Their arguments are the program and a C compiler.
 # shellcheck source=tests/servers/server/common.sh
-. "$(dirname "$0")/../../servers/server/common.sh"
+. "${0%/tests/*}/tests/servers/server/common.sh"
 "$2" -O0 -o kv "$root/tests/world/ending/kv.c"
 cp "$root/tests/world/ending/kv_driver.lua" .
 

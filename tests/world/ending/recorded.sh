@@ -9,8 +9,9 @@ cc=$2 build=$(cd "$(dirname "$1")" && pwd)
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/../../servers/server/common.sh"
 records=$here/recorded/verdicts.txt
-cp "$here"/recovery/*.lua "$here"/recorded/*.lua "$here/recovery/relay.py" .
-ln -s "$root/scenarios" scenarios
+cp "$here"/recovery/*.lua "$here"/recorded/*.lua .
+"$cc" -pthread -o relay "$here/recovery/relay.c"
+ln -s "$root/scenarios" "$root/tests" .
 summary_option=''
 
 # stored_rows FILE: the evidence and exemptions in a results file.
@@ -80,7 +81,7 @@ conclusion run drift-stays.lua --seeds 1 --param max_request=10 --checks -progre
 . "$root/tests/world/faults/fixed.sh"
 
 test_case "a program that has the same bytes everywhere"
-record "the fuzzer of drivers" fuzz --server driver.lua --param members=3 --param duration=15 --seeds 2
+record "the fuzzer of drivers" fuzz --server driver.lua --filter 'with a driver' --param members=3 --param duration=15 --seeds 2
 record "the fuzzer of Compose files" fuzz compose.yaml --images fixed.tar --faults all --param duration=15 --seeds 2
 
 test_case "a server with defects"

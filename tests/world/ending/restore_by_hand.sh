@@ -12,7 +12,7 @@ on_etcd 0 '2 scenarios: 2 held' "$@" --filter holds
 has 'restored by hand, which began a new history'
 
 test_case "a loss beside a restore is found"
-on_etcd 1 '3 scenarios: 0 held' "$@" --filter violated
+on_etcd 1 '3 scenarios: 0 held' "$@" --filter violated -v
 is "lost writes" 2 "$(grep -c '^durability: acknowledged write lost' out)"
 has '^bootstrap: split brain'
 finish

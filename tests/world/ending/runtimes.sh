@@ -25,7 +25,7 @@ chmod +x crash.py
 write_case 'sleep(5)'
 both='d.ready = function() return true end; d.programs = { "./crash", "./crash.py", "/usr/bin/python3" }'
 variant "$both; function d.start() return { 'crash' } end"
-gives 1 '^  .scenario: .*] assertion: .*: panic: committed entry was truncated \[at main.apply\]$' run case.lua --server d.lua
+gives 1 '^  .scenario: .*] assertion: .*: panic: committed entry was truncated \[at main.apply\]$' run case.lua --server d.lua -v
 variant "$both; function d.start() return { 'crash.py' } end"
-gives 1 '^  .scenario: .*] assertion: .*: ValueError: port in use \[at crash.py:4\]$' run case.lua --server d.lua
+gives 1 '^  .scenario: .*] assertion: .*: ValueError: port in use \[at crash.py:4\]$' run case.lua --server d.lua -v
 finish

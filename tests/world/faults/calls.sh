@@ -23,19 +23,19 @@ for call in 'c:isolate { m, during = 5 }' 'c:cut({ 1, port = 1 }, 2)' 'c:partiti
     runs 2 'found the key .* in a list' "$start $call"
 done
 
-test_case "elsewhere it is a warning with the line"
+test_case "elsewhere it is an error with the line"
 for call in 'sleep(1, 2)' 'cli:get("k", {}, 1)' 'c:heal(m)' 'c:replace_member(c:followers()[1], {}, 1)' \
     'json.encode(1, 2)' 'expect(true, "found %d", 1)' 'sometimes("a", true, 1)' 'cli:async("get", "k", {}, 1):await()'; do
-    runs 0 '^case.lua:1: warning: argument . is ignored' "$start $call"
+    runs 2 'case.lua:1: argument . would be ignored' "$start $call"
 done
-runs 0 '^case.lua:1: warning: cli:txn: the key .*5' "$start cli:txn { success = { { 'put', 'k', 'v', {}, 1 } } }"
-runs 0 '^case.lua:1: warning: .*the key .*timeout' "$start c:client { endpoints = { m, timeout = 1 } }"
+runs 2 'case.lua:1: cli:txn: .*key .*5' "$start cli:txn { success = { { 'put', 'k', 'v', {}, 1 } } }"
+runs 2 'case.lua:1: .*key .*timeout' "$start c:client { endpoints = { m, timeout = 1 } }"
 
 test_case "trailing nils, several results of a condition and a method as a callback are no surplus"
-runs 0 '1 held' "$start cli:put('k', 'v') c:isolate(m, nil) c:heal(nil) expect(cli:get('k')) sometimes('a', cli:get('k'))
-  expect(cli:delete('k', { prev_kv = true })) c:partition({ 1 }, { 2 }, { 3 }) c:heal() random(1, 2)
+runs 0 '1 held' "$start cli:put('k', 'v') c:isolate(m, nil) sleep(1*ms) c:heal(nil) expect(cli:get('k')) sometimes('a', cli:get('k'))
+  expect(cli:delete('k', { prev_kv = true })) c:partition({ 1 }, { 2 }, { 3 }) sleep(1*ms) c:heal() random(1, 2)
   at('before:sync', { member = m, nth = 1 }, m.crash) cli:put('k', 'w') eventually(function() return not m.alive end)"
-! grep -q warning out || fail "expected no warning"
+! grep -q ': warning: ' out || fail "expected no warning"
 
 test_case "within limits c:remove_member"
 runs 0 '1 held' "$start sleep(6) expect(c:remove_member(c:followers()[1], { within = 5*s }))"

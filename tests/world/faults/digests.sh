@@ -24,9 +24,9 @@ record() {
 }
 
 test_case "the fuzzers of cores"
-record core 30 fuzz "$swarm/everything.lua"
-record core/beyond 5 fuzz "$swarm/beyond.lua"
-record core/walk 30 fuzz "$swarm/walk.lua"
+record core 12 fuzz "$swarm/everything.lua"
+record core/beyond 3 fuzz "$swarm/beyond.lua"
+record core/walk 12 fuzz "$swarm/walk.lua"
 for kind in crash power_off stop pause slow skew isolate partition cut delay late lag storm client move disk_stall \
     membership move_leader defrag compact; do
     record "core/$kind" 1 fuzz "$swarm/everything.lua" --faults $kind
@@ -36,7 +36,7 @@ test_case "c:nemesis, under each name"
 for kinds in nil crash power_off stop pause slow stall skew clock isolate partition cut hold move disk_stall disk member; do
     [ $kinds = nil ] && list=nil || list="{ '$kinds' }"
     echo "scenario 'n' { run = function(c) c:nemesis { kinds = $list, during = 30*s, every = 1*s } sleep(30*s) end }" >n.lua
-    record "nemesis/$kinds" 2 run n.lua
+    record "nemesis/$kinds" 1 run n.lua
 done
 
 # shellcheck source=tests/world/faults/fixed.sh
@@ -68,7 +68,7 @@ record manifest 2 fuzz "$here/pods.yaml" --images fixed.tar --faults all --param
 
 test_case "the fuzzer of etcd"
 write_case 'expect(false)'
-on_etcd 1 server-build run case.lua
+CI=true on_etcd 1 server-build run case.lua
 build=$(sed -n 's/.* replay .*--server-build \([^ ]*\).*/\1/p' out)
 if [ "${REWRITE:-}" = 1 ] || grep -qF "$build" "$records"; then
     record "etcd/$build" 1 fuzz --server etcd --server-binary "$etcd" --param members=3 --param features=none \

@@ -94,6 +94,7 @@ case("only the latest fault of a machine repairs it", {}, function(c, _, m)
   m:resume()
   c:inject("pause", { on = m })
   first:undo()
+  sleep(10*ms)
   expect(m.paused)
 
   local crash = c:inject("crash", { on = m })
@@ -130,7 +131,7 @@ end)
 for _, row in ipairs {
   { tcp = true, rate = 2e6, takes = 0.14 },
   { tcp = true, rate = 1e5, takes = 0.5 },
-  { tcp = false, rate = 2e6, takes = 0.5 },
+  { tcp = false, rate = 2e6, takes = 0.14 },
 } do
   case(("data in flight when the bandwidth becomes %d, tcp %s"):format(row.rate, row.tcp),
     { network = { tcp = row.tcp, latency = 1*ms } }, function(c, leader, follower, other)

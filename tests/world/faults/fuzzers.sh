@@ -30,12 +30,12 @@ accepts compose compose.yaml --images fixed.tar
 accepts manifests pods.yaml --images fixed.tar
 
 test_case "a manifest without a server can be redeployed, and have slow links"
-gives 0 '^faults injected: .* late' fuzz pods.yaml --images fixed.tar --faults redeploy,late --seeds 3 --jobs 1
+gives 0 '^faults injected: .* late' fuzz pods.yaml --images fixed.tar --faults redeploy,late --seeds 3 --jobs 1 -v
 
 test_case "only one pod loses its volumes"
 set -- --images fixed.tar --faults volume_loss --seed 1 --param duration=100
-gives 0 '^faults injected: .* volume_loss' fuzz pods.yaml "$@"
-! grep -q ' wipe' out || fail "the wipe is part of the volume loss"
+gives 0 '^faults injected: .* volume_loss' fuzz pods.yaml "$@" -v
+! grep -q '^faults injected:.* wipe' out || fail "the wipe is part of the volume loss"
 "$faultline" replay "$root/scenarios/compose/fuzzer/fuzz.lua" --deployment pods.yaml "$@" -v | grep 'claims deleted' >losses
 [ "$(wc -l <losses)" -ge 4 ] || fail "expected several losses"
 is "victims" 1 "$(grep -oE ' (a[0-9]|fixed-[0-9]) ' losses | sort -u | wc -l)"

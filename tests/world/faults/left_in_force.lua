@@ -120,7 +120,7 @@ end
 
 for _, row in ipairs(ROWS) do
   local kind, target, inject, options = row[1], row[2], row[3], row[4] or {}
-  options.tags = target == "all" and { "core", "etcd", "driver" } or { target }
+  options.tags = target == "all" and { "core", "etcd", "driver" } or { target, "only_" .. target }
   options.intends = { "idle_fault", "idle_trigger", "refused_start" }
   options.run = function(c)
     local cli

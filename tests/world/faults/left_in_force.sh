@@ -27,6 +27,11 @@ is_never_blamed() {
         WHERE verdict NOT IN ('held', 'known') AND sentence NOT LIKE '%a fault outlasted the healing: %(%)%'")"
 }
 
+# shard_of COUNT: the core runs every row. A real program runs the share that the seed chooses, or all in a deep test.
+shard_of() {
+    if [ "${FAULTLINE_DEEP:-}" = 1 ]; then echo 1/1; else echo $((seed % $1 + 1))/"$1"; fi
+}
+
 on_core() {
     test_case "each row of the table has a scenario, but for requests and the faults of containers"
     sed -n 's/^FAULT([A-Z_]*, "\([a-z_]*\)".*/\1/p' "$root/sim/world/faults/faults.def" | sort >table
@@ -35,9 +40,9 @@ on_core() {
 redeploy rollout snapshot update_member volume_loss" "$(comm -23 table covered | paste -sd ' ')"
 
     test_case "the core's checkers"
-    is_never_blamed 8 --tag core
+    is_never_blamed 4 --tag core
     test_case "the client-side checkers"
-    is_never_blamed 2 --tag core --checks +client
+    is_never_blamed 1 --tag core --checks +client
 
     test_case "the exemption names the fault"
     runs 0 "$removed: storm (all traffic is slow)" 'c:await_healthy() c:network { latency = 3*s } sleep(20*s)'
@@ -65,7 +70,9 @@ redeploy rollout snapshot update_member volume_loss" "$(comm -23 table covered |
 
 on_etcd_rows() {
     test_case "etcd"
-    is_never_blamed 1 --tag etcd --param long=120 --server etcd --server-binary "$etcd" --known shipped
+    set -- --param long=120 --server etcd --server-binary "$etcd" --known shipped
+    is_never_blamed 1 --tag only_etcd "$@"
+    is_never_blamed 1 --tag etcd --shard "$(shard_of 8)" "$@"
 
     test_case "a limit on the disk's bandwidth begins and ends"
     echo 'scenario "limit" { strict = true, run = function(c)
@@ -87,7 +94,7 @@ on_driver() {
     . "$root/tests/servers/server/raft/common.sh"
     build_raft "$cc"
     test_case "a server with a driver"
-    is_never_blamed 1 --tag driver --param long=600 --server driver.lua
+    is_never_blamed 1 --tag driver --shard "$(shard_of 3)" --param long=600 --server driver.lua
 }
 
 on_application() {

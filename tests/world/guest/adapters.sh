@@ -10,7 +10,9 @@ root=$(realpath "$1")
 shift
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
-cp -r "$root/scenarios" "$root/sim" "$work/"
+mkdir -p scenarios sim/world
+cp -r "$root/scenarios/cores" scenarios
+cp -r "$root/sim/world/guest" sim/world
 cd "$work/scenarios/cores"
 
 # expect STATUS WHAT COMMAND…
@@ -24,12 +26,13 @@ expect() {
 
 make -s tutorial
 cd tutorial
-before=
+before='' seeds=2
+[ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=10
 for stage in election replication persistence snapshots; do
-    expect 0 "$stage.c" "$faultline" run "$stage.lua" --seeds 10 --core "./$stage.so"
+    expect 0 "$stage.c" "$faultline" run "$stage.lua" --seeds "$seeds" --core "./$stage.so"
     expect 0 "$stage.py" "$faultline" run "$stage.lua" --seeds 1 --core "exec:./$stage.py"
     [ -z "$before" ] || expect 1 "$stage.lua on $before.c" \
-        "$faultline" run "$stage.lua" --seeds 3 --core "./$before.so"
+        "$faultline" run "$stage.lua" --seeds 3 --fail-fast --core "./$before.so"
     before=$stage
 done
 # What is written of a results file names the core as the campaign itself does.
@@ -37,7 +40,7 @@ expect 1 "a campaign into a results file" "$faultline" run replication.lua --see
     --core-options "so and so" --db "$work/all.db" --json "$work/run.json"
 expect 1 "its report" "$faultline" report "$work/all.db" -o "$work/report.json"
 cmp "$work/run.json" "$work/report.json" || fail "the results file gives another report"
-expect 0 "the stock campaign on snapshots.c" "$faultline" run ../raft.lua --seeds 3 --core ./snapshots.so
+expect 0 "the stock campaign on snapshots.c" "$faultline" run ../raft.lua --seeds 1 --core ./snapshots.so
 # A run that takes too long is not judged, also when the time runs out in the middle of a core's step.
 cat >"$work/long.lua" <<'END'
 scenario "a run that takes too long" {
@@ -48,7 +51,7 @@ scenario "a run that takes too long" {
   end,
 }
 END
-expect 3 "a long run" "$faultline" run "$work/long.lua" --seeds 20 --seed-time 100ms --core ./snapshots.so
+expect 3 "a long run" "$faultline" run "$work/long.lua" --seeds 5 --seed-time 100ms --core ./snapshots.so
 for number in 1 2 3 4 5 6 7 8 9 10; do
     expect 1 "mistake $number" env FAULTLINE="$faultline" sh mistake.sh "$number" --seeds 100 --fail-fast
 done

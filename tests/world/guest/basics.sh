@@ -8,8 +8,8 @@ set -eu
 build -O1 "$here/small_raft.c"
 swarm=$root/scenarios/swarm
 
-test_case "a correct core holds in every case with one fault, and in some with two"
-core 0 '1 held' "$swarm/basics.lua" --seeds 400
+test_case "a correct core holds; 400 seeds have every case with one fault, and some with two"
+core 0 '1 held' "$swarm/basics.lua" --seeds $((${FAULTLINE_DEEP:-0} == 1 ? 400 : 100))
 
 test_case "faultline core finds both mistakes at a snapshot's edge, and its replay line works"
 for mistake in 'first-append:logs differ' 'long-log:m. is behind'; do

@@ -11,7 +11,7 @@ swarm=$root/scenarios/swarm/everything.lua
 deep=${FAULTLINE_DEEP:-0}
 
 passes() {
-    gives 0 '^4 scenarios: 4 held' fuzz --core ./core.so --jobs 1 --seeds $((deep == 1 ? 100 : 8))
+    gives 0 '^4 scenarios: 4 held' fuzz --core ./core.so --jobs 1 --seeds $((deep == 1 ? 100 : 3))
 }
 
 # finds CHECKERS MEMBERS SEQUENCE [BUG]
@@ -44,9 +44,9 @@ done
 
 build -O1 "$here/thesis_raft.c"
 passes
-finds history 4 minority even-read-quorum
+finds history 4 largest_minority even-read-quorum
 finds commit 3 remove_leader removed-leader-counted
-finds 'commit\|history\|state-machine' 3 minority learner-counted
+finds 'commit\|history\|state-machine' 3 largest_minority learner-counted
 finds configuration 5 two_removals concurrent-removals
-finds vote 3 struck snapshot-clears-vote
+finds vote 3 client_failover snapshot-clears-vote
 finish

@@ -10,7 +10,7 @@ cp "$root/scenarios/cores/tutorial/snapshots.c" sound.c
 
 # check FILE: build it and write the result of the checks to FILE.said.
 check() {
-    "$compiler" -std=gnu17 -w -O1 -I. -fPIC -shared -o "$1.so" "$1.c"
+    "$compiler" -std=gnu17 -w -I. -fPIC -shared -o "$1.so" "$1.c"
     "$program" core "./$1.so" --seeds 3 >"$1.said" 2>&1 || [ $? = 1 ]
 }
 

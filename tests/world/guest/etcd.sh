@@ -19,14 +19,17 @@ cp "$scenarios"/cores/etcd/*.go "$scenarios/cores/etcd/Makefile" .
 sed -i '/^func (n \*node) step(/a\
 if e := string(field(line, "event")); n.hasOption("deaf-"+e) \&\& (e != "read" || n.reported.role != "leader") { return }' main.go
 GOCACHE=$root/build/go-cache make -s
+seeds=2
+[ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=10
 on() { gives "$@" --core exec:./etcd-raft --jobs 1; }
 
 test_case "the contract, and determinism"
 gives 0 '' core exec:./etcd-raft --seeds 1
 # A leader that steps down truncates its log; the commit index is persisted with a configuration.
-on 0 '1 held' run "$scenarios/cores/raft.lua" --filter "fails at once" --seeds 2 --verify
+on 0 '1 held' run "$scenarios/cores/raft.lua" --filter "fails at once" --seeds 1
+[ "${FAULTLINE_DEEP:-}" != 1 ] || on 0 '1 held' run "$scenarios/cores/raft.lua" --filter "fails at once" --seeds 2 --verify
 on 0 '1 held' run "$scenarios/swarm/beyond.lua" --seed 6 --verify
-on 0 '1 held' run "$scenarios/swarm/walk.lua" --seeds 10 --core-options wait-wal-sync,voter-reads,proven-commit
+on 0 '1 held' run "$scenarios/swarm/walk.lua" --seeds "$seeds" --core-options wait-wal-sync,voter-reads,proven-commit
 
 test_case "the adapter truncates no entry that the library hands out twice"
 on 0 '1 held' run "$root/tests/world/guest/replaced-write.lua" --core-options wait-wal-sync,voter-reads

@@ -12,7 +12,7 @@ cp "$here/wrong.py" "$here/one.lua" .
 # try CORE MISTAKE: the exit status, and the line that names what was found.
 try() {
     status=0
-    "$program" run one.lua --seed 1 --core "$1" --core-options "$2" >out 2>&1 || status=$?
+    "$program" run one.lua --seed 1 --core "$1" --core-options "$2" -v >out 2>&1 || status=$?
     echo "${2:-no mistake} [$status]"
     sed -n '/^scenario /{n;s/^/    /;s/[0-9][0-9]*/#/g;p;}' out
 }

@@ -209,8 +209,12 @@ case("commit without a quorum…m1, leader of term 1, committed entry 2 of term 
   replicate(1, 1, { 1, 1 }, 1, { 2 })
   local message = append(1, 3, 1, { 1, 1 }, 1)
   if unless("an unclear reply has reached it") then
-    if not even_if("the entry had not reached its sender") then arrive(message) end
-    arrive(answer(message, "uncertain"))
+    if even_if("the entry had not reached its sender") then
+      -- The reader pairs a reply only with a request that has arrived.
+      arrive(shown.send { kind = "append_reply", outcome = "uncertain", from = 3, to = 1, term = 1 })
+    else
+      arrive(answer(arrive(message), "uncertain"))
+    end
   end
   append(1, 2, 1, { 1, 1 }, 2, 2)
 end, 5)

@@ -27,6 +27,8 @@ local function send(fields, request, entries, original, write)
   return fields
 end
 
+shown.send = send
+
 function shown.arrive(message)
   check.shown_arrive(message.handle)
   return message

@@ -19,7 +19,7 @@ alone='cluster = { members = 1 },'
 
 # --- a store that lives in its driver ---
 
-build echo server/drivers/echo.c
+build echo servers/server/drivers/echo.c
 cp "$root/tests/servers/server/drivers/quorum_driver.lua" .
 
 # write_driver X CODE: the code changes `d`, a correct driver whose functions stay in `old`. Its X stands for that text.
@@ -107,7 +107,7 @@ pair 'swapped a value that nobody wrote' on_node credulous sound
 
 # --- syncs, crashes and builds ---
 
-build store server/rules/store.c
+build store servers/server/rules/store.c
 
 # stores STEPS: a put opens, writes, syncs, renames and acknowledges in that order.
 stores() {
@@ -140,7 +140,7 @@ pair 'the cluster did not recover' exhausts 'sleep 1d' 'sleep 1' 1 history
 pair 'a member did not recover' exhausts 'exit 0' 'sleep 1' 3 progress
 
 mkdir base new
-build base/kv ending/kv.c
+build base/kv world/ending/kv.c
 sed 's/%79s %79s"/%79s %7s"/' "$root/tests/world/ending/kv.c" | "$compiler" -o new/kv -x c - # It keeps 7 bytes of a value.
 cp "$root/tests/world/ending/kv_driver.lua" base/kv .
 compares() {
@@ -174,8 +174,8 @@ pair 'a member hangs in the first boot' first_boot leader_hangs '' driver.lua
 
 # --- lock_check and client_check ---
 
-build store lock_check/store.c
-build worker lock_check/worker.c
+build store script/lock_check/store.c
+build worker script/lock_check/worker.c
 cp "$root/tests/script/lock_check/store_driver.lua" .
 
 # locks FLAW ROW

@@ -7,7 +7,7 @@ set -eu
 . "$(dirname "$0")/common.sh"
 
 test_case "turns that end at syncs lose a write only on the flawed server, with a row for each turn"
-on stream 0 '1 held' run figure8.lua --jobs 1
+on stream 0 '1 held' run figure8.lua --seeds 1
 on 'stream figure8' 1 'not linearizable.*"key1"' run figure8.lua --jobs 1 --fail-fast
 is 'rows of turns' 4 "$(grep -c 's  *turn: ' out)"
 has "only m. m. are connected, up to m.'s sync 2; m. paused; m.'s clock slow at first; older messages lost"

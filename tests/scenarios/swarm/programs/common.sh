@@ -5,6 +5,8 @@ root=$(cd "$(dirname "$0")/../../../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 CC=$2 sh "$root/tests/flaws/raft/prepare.sh"
 cp "$root"/tests/scenarios/swarm/programs/*.lua .
 

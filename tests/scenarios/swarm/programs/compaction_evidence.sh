@@ -9,13 +9,16 @@ set -eu
 set -- fuzz swarm/snapshots.lua --jobs 1
 advice="snapshots not tested: no compaction in 3000 writes; lower the server's threshold"
 
+# catch_up OPTIONS STATUS PATTERN: the first seed of a cluster has a catch-up that nothing interrupts.
+catch_up() { on "$@" replay swarm/snapshots.lua --seed 1; }
+
 test_case "a side file does not hide a compaction, even under the same temporary name"
-on 'stream snapshot=500 side_file snapshot_not_loaded' 1 '^history: ' "$@" --seeds 2 --fail-fast
+catch_up 'stream snapshot=200 side_file snapshot_not_loaded' 1 '^history: '
 driver=store.lua
 for log in renamed truncated segments; do
     on "$log counter cut_first" 1 '^\(history\|durability\): ' "$@" --seeds 24 --fail-fast
 done
-on 'renamed counter' 0 'compaction [1-9]' "$@" --seeds 4
+on 'renamed counter' 0 'compaction [1-9]' "$@" --seeds 1
 
 test_case "a side file is no compaction, and the seeds that need one do not count"
 on 'renamed counter never' 0 "$advice" "$@" --seeds 6
@@ -28,13 +31,13 @@ lacks 'lower the'
 
 test_case "in an unknown protocol, the size of a catch-up tells a snapshot from a large side file"
 driver=driver.lua
-on 'stream scrambled keeps_file snapshot=50 snapshot_not_loaded' 1 '^history: ' "$@" --seeds 2 --fail-fast
+catch_up 'stream scrambled keeps_file snapshot=50 snapshot_not_loaded' 1 '^history: '
 lacks 'not tested'
 on 'stream scrambled snapshot=0 side_file side_bytes=70000' 0 'snapshots not tested: .*saved a large file' "$@" --seeds 1
 
 test_case "a snapshot on the wire shows a compaction in memory"
 driver=memory.lua
-on 'stream memory snapshot=50' 0 '1 held' "$@" --seeds 2
+on 'stream memory snapshot=50' 0 '1 held' "$@" --seeds 1
 lacks 'not tested'
-on 'stream memory snapshot=50 snapshot_not_loaded' 1 '^history: ' "$@" --seeds 2 --fail-fast
+catch_up 'stream memory snapshot=50 snapshot_not_loaded' 1 '^history: '
 finish

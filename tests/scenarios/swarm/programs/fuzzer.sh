@@ -5,18 +5,18 @@
 set -eu
 # shellcheck source=tests/scenarios/swarm/programs/common.sh
 . "$(dirname "$0")/common.sh"
-seeds=3
+seeds=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=100
 
 test_case "a forgotten vote, a stale vote and figure 8 do not pass together"
 on 'stream vote_not_saved stale_vote figure8' 1 'world  *turn: ' fuzz --fail-fast --jobs 1
 
 test_case "a stuck quorum is found before it heals, and a follower's wrong state is read"
-on 'rpc candidate_never_retries' 1 '^progress: ' fuzz --fail-fast --jobs 1
+on 'rpc candidate_never_retries' 1 '^progress: ' fuzz --fail-fast --jobs 1 --param turns=true --param members=3
 on 'rpc commit_to_log_end' 1 '^history: \|^durability: ' fuzz --fail-fast --jobs 1 --param turns=true
 
 test_case "some seeds have five members, which shows a mistake in counting"
-on 'stream minority_commits' 1 'members=5' fuzz --fail-fast --jobs 1 --seeds 9..16
+on 'stream minority_commits' 1 '^cause: .* with 2 of 5 copies' fuzz --fail-fast --jobs 1 --seeds 9..16
 
 test_case "from any first seed, one of the three boots before the snapshots has five members"
 cp -RL "$root/scenarios/swarm" draws

@@ -5,6 +5,8 @@
 set -eu
 # shellcheck source=tests/scenarios/swarm/programs/common.sh
 . "$(dirname "$0")/common.sh"
+seeds=1
+[ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=4
 
 variant stale 'driver.stale_reads = true'
 script 'local requests, probes, elected = 0, 0, nil
@@ -35,10 +37,10 @@ end
 expect((probes > 0) == param("writes", false), "only a leader that nothing else reveals needs a write")'
 
 test_case "the log or a read reveals the leader without a write"
-for options in '' silent follower_reads; do on "verbose $options" 0 '1 held' run case.lua --seeds 3 --jobs 1; done
+for options in '' silent follower_reads; do on "verbose $options" 0 '1 held' run case.lua --seeds $seeds --jobs 1; done
 
 test_case "otherwise a write does, but only when the script asks"
-on 'verbose silent follower_reads' 0 'the member that accepts writes$' run case.lua --seeds 3 --jobs 1 --param writes=true
+on 'verbose silent follower_reads' 0 'the member that accepts writes$' run case.lua --seeds $seeds --jobs 1 --param writes=true
 
 test_case "a deposed leader's late reply does not make it a second leader at the end"
 script 'local late = c:client { endpoints = a, timeout = 60 * E }
@@ -52,7 +54,7 @@ sleep(3 * E)
 expect(c:client { endpoints = c:await_leader { other_than = a } }:put("key", "v"))
 c:release(a, late)
 expect(write:await())'
-for options in '' silent follower_reads 'silent follower_reads'; do on "verbose $options" 0 '1 held' run case.lua --seeds 3 --jobs 1; done
+for options in '' silent follower_reads 'silent follower_reads'; do on "verbose $options" 0 '1 held' run case.lua --seeds $seeds --jobs 1; done
 
 test_case "a trigger on a role keeps asking, and a row says what was seen"
 script 'local has_fired
@@ -74,6 +76,7 @@ test_case "an idle election shows two leaders in one term, with or without a dec
 cp "$root/tests/scenarios/swarm/programs/raft.py" .
 sed 's/  stale_reads/  leader = "became leader", stale_reads/' own-copies.lua >named.lua
 for driver in own-copies.lua named.lua; do
-    on forget_vote 1 '4 seeds, [34] violated' run idle-election.lua --seeds 4 --jobs 1
+    on forget_vote 1 '^cause: .* votes for m. in the same term' replay idle-election.lua --seed 1
+    [ "$seeds" = 1 ] || on forget_vote 1 '4 seeds, [34] violated' run idle-election.lua --seeds 4 --jobs 1
 done
 finish

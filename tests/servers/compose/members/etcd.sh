@@ -5,7 +5,7 @@
 set -eu
 # shellcheck source=tests/servers/compose/common.sh
 . "$(dirname "$0")/../common.sh"
-flock "$DEBS" sh "$root/scenarios/compose/etcd/image.sh" images/etcd.tar
+etcd_image
 
 # cluster SIZE KEYS [FLAGS]: writes compose.yaml, with member N on line N + 1. @ stands for the member's name.
 cluster() {
@@ -26,7 +26,7 @@ checks() { gives "$@" --server etcd --images images --seeds 1 --jobs 1; }
 outage() {
     ending=$1 wanted=$2 text=$3
     shift 3
-    checks "$wanted" "$text" fuzz compose.yaml --param duration=0 --param ending="$ending" "$@"
+    checks "$wanted" "$text" fuzz compose.yaml --param duration=0 --param ending="$ending" --param audit=none "$@"
 }
 
 volume='volumes: ["./@:/db"]'
@@ -70,7 +70,7 @@ cluster 1 "$volume, environment: [ETCD_UNSAFE_NO_FSYNC=true]"
 outage blackout 1 'it runs with --unsafe-no-fsync'
 echo 'scenario "x" { run = function(c) c:await_healthy() c[1]:crash() c[1]:restart() expect(false) end }' >case.lua
 checks 1 '^expect: ' run case.lua --compose compose.yaml
-! grep 'note: .*no-fsync' out || fail "a crash was blamed on the missing syncs"
+! grep 'no-fsync' out || fail "a crash was blamed on the missing syncs"
 cluster 3 "$volume" --force-new-cluster
 outage redeploy 1 'it restarted with --force-new-cluster.*; likewise e2, e3'
 

@@ -16,7 +16,8 @@ unset FAULTLINE_BOOT_CACHE
 export XDG_CACHE_HOME="$work/cache"
 
 # vary CODE: the code changes the driver `d`, on line 2.
-vary() { printf '%s\n' 'local d = require "store"' "$1" 'return d' >d.lua; }
+vary() { printf '%s\n' "local d = require 'store'; d.cluster.members = $members" "$1" 'return d' >d.lua; }
+members=3
 
 # plays STATUS PATTERN BODY OPTION: the option is the server's.
 plays() {
@@ -31,6 +32,7 @@ reads='expect(cli:get("owner") == "a")'
 failover='c:await_healthy(); local old = c:await_leader(); old:crash(); c:await_leader { other_than = old }'
 
 replies() {
+    members=1
     test_case "the first boot learns the field that a renewal adds"
     vary ''
     gives 0 '^ok *leases are renewed' server d.lua --server-args=--renewal-field
@@ -70,13 +72,14 @@ replies() {
     plays 3 'cannot read: .*put got the unlearned reply' 'c:await_healthy(); c:client {}:put("reply", "new")' --odd-lookup
 
     test_case "a follower that refuses is not blamed for its leader's unreadable reply"
+    members=3
     vary 'd.leader = nil'
     for follower in 1 2; do
         plays 3 'cannot read: .*get got the unlearned reply' "c:await_healthy(); local leader = c:await_leader()
           local m = c:followers()[$follower]; assert(c:client {}:put('form', 'x'))
           c:turn({ m, leader }, { read = 'form' })" --redirect
     done
-    vary ''
+    members=1
 
     test_case "the warning's line declares the reply, and one that never matches gets a warning"
     vary "d.replies.held, d.replies.refused = $warned, 'BUSY'"

@@ -2,7 +2,8 @@
 """A sound replicated store with leases. usage: store.py NAME PEER... [--OPTION[=VALUE]]...
 
 It is Raft with a log of one entry: the leader sends its whole state. Reads are committed like writes, and followers
-forward requests. The options imitate habits of real servers, and none of them breaks a guarantee:
+forward requests. The members' messages are binary, because a first boot would spend seconds on looking for Raft in
+JSON. The options imitate habits of real servers, and none of them breaks a guarantee:
   renewal-field[=N]  a lookup gains a field with the Nth renewal     odd-lookup  it has another form after the second
   promote-after=S    all founders but m1 vote only after S seconds   fixed-ttl=S every lease has that TTL
   flaky              every third write of a measurement fails        slow        elections are slow in a measurement
@@ -10,7 +11,7 @@ forward requests. The options imitate habits of real servers, and none of them b
   redirect           followers refuse requests
 
 Once the key "reply" is written, each other write gets its value as an error. Once "form" is, reads have another form."""
-import json, os, random, socket, sys, threading, time
+import json, marshal, os, random, socket, sys, threading, time
 
 me, *peers = [word for word in sys.argv[1:] if word[0] != "-"]
 options = dict((word[2:].split("=") + ["1"])[:2] for word in sys.argv[1:] if word[0] == "-")
@@ -33,7 +34,7 @@ def save():
 
 def send(names, kind, body):
     for name in names:
-        try: udp.sendto(json.dumps([me, disk["term"], kind, body]).encode(), ("10.0.0." + name[1:], 7001))
+        try: udp.sendto(marshal.dumps([me, disk["term"], kind, body]), ("10.0.0." + name[1:], 7001))
         except OSError: pass
 
 def is_quorum(names): return 2 * len({me, *names} & set(disk["state"]["voters"])) > len(disk["state"]["voters"])
@@ -90,7 +91,7 @@ def replicate():
     deadline = time.monotonic() + random.uniform(0.3, 1)
     while True:
         udp.settimeout(max(0.001, deadline - time.monotonic()))
-        try: message = json.loads(udp.recv(65536))
+        try: message = marshal.loads(udp.recv(65536))
         except OSError: message = None
         with changed:
             if message: receive(*message)

@@ -85,10 +85,10 @@ def draw(source: random.Random) -> list[str]:
 
 def main() -> int:
     is_deep = os.environ.get("FAULTLINE_DEEP") == "1"
-    sample = list(FIELDS)[: 11 if is_deep else 7]
+    sample = list(FIELDS)[: 11 if is_deep else 6]
     source = random.Random(os.environ.get("FAULTLINE_LAW_SEED", "1"))
     drivers = [list(names) for size in range(len(sample) + 1) for names in itertools.combinations(sample, size)]
-    drivers += [draw(source) for _ in range(400 if is_deep else 60)]
+    drivers += [draw(source) for _ in range(400 if is_deep else 20)]
 
     Path("case.lua").write_text(SCENARIO)
     statuses: list[int] = []

@@ -6,6 +6,8 @@ set -eu
 root=$(cd "$(dirname "$0")/../../../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
 CC=$2 sh "$root/tests/flaws/membership/prepare.sh"
 

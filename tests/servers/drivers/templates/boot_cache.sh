@@ -5,7 +5,6 @@
 set -eu
 # shellcheck source=tests/servers/drivers/templates/common.sh
 . "$(dirname "$0")/common.sh"
-unset FAULTLINE_BOOT_CACHE
 export XDG_CACHE_HOME="$work/cache"
 entries=$XDG_CACHE_HOME/faultline/boots
 
@@ -135,6 +134,7 @@ scenario "a wiped majority" { seeds = 1, run = function(c)
   expect(c:client { endpoints = followers }:get("color") == "yellow")
 end }
 END
+export CI=true # The console then has the whole replay line.
 for name in miss hit; do
     gives 1 '^  raft  *over ' run turns.lua --jobs 1 --server kv/driver.lua
     has ' --digest '

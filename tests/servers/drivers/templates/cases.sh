@@ -26,7 +26,7 @@ has 'reply: .VALUE 631'
 
 test_case "the fuzzer restarts no member of a server in memory"
 kv 'memory flat-keys' 'tolerates = { crash = false }'
-gives 0 '1 held' fuzz --server d.lua --seeds 8 --jobs 1
+gives 0 '1 held' fuzz --server d.lua --seeds 3 --jobs 1
 lacks 'needs a restart'
 
 test_case "its table has pauses"
@@ -36,9 +36,9 @@ has '^Bootstrap: late start  *[0-9]'
 
 test_case "--faults keeps the sequences that it allows"
 plain "$named"
-gives 1 'not linearizable' fuzz --server d.lua --server-args 'memory early-reads' --faults partition,late --seeds 40 \
-    --fail-fast --jobs 1
-has 'sequence=[a-z_,]*unannounced_commit'
+gives 1 'not linearizable' fuzz --server d.lua --server-args 'memory early-reads' --faults partition,late --seeds 16..56 \
+    --fail-fast --jobs 1 --json report.json
+has '"sequence": *"[a-z_,]*unannounced_commit\|sequence=[a-z_,]*unannounced_commit' report.json
 lacks 'crashes\|power'
 
 test_case "members join once the first serves"

@@ -7,11 +7,12 @@ set -eu
 . "$(dirname "$0")/common.sh"
 # shellcheck source=tests/servers/server/raft/common.sh
 . "$root/tests/servers/server/raft/common.sh"
+export FAULTLINE_BOOT_CACHE=0 # The boot itself is under test.
 cp "$root/tests/scenarios/swarm/programs/raft.py" .
 
 test_case "a server that stops serving is a finding, with the request that stopped it"
 short './raft.py {name} <all,{name}> strict_delete' ':7000 SET {key} {value}' ':7000 GET {key}' \
-    'delete = ":7000 DEL {key}", stale_reads = true'
+    'delete = ":7000 DEL {key}", stale_reads = true, cluster = { members = 2 }'
 plays 1 '^progress: the cluster stopped serving in the first boot: .*DEL faultlinekey.*for an absent key' ''
 has '[0-9]s  .*DEL faultlinekey.* ← '
 gives 1 'first boot: delete on m' replay last -v
@@ -107,7 +108,7 @@ plays 0 '^  suspect  *a read missed a write' 'expect(cli:put("k", "v"))'
 test_case "a campaign's suspect boot is the run that a replay gives"
 gives 1 'violated  *the first boot' fuzz --server d.lua --filter 'the first boot' --jobs 1 --db boot.db
 digest=$(sqlite3 boot.db 'SELECT lower(digest) FROM run')
-gives 1 "digest ${digest:?}" replay servers/first-boot.lua --seed 1 --server d.lua
+gives 1 "digest ${digest:?}" replay servers/first-boot.lua --seed 1 --server d.lua -v
 
 test_case "a declared election time extends the boot's patience, and declared stale reads are no flaw"
 store boot-hang 'election = 20'

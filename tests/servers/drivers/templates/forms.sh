@@ -70,12 +70,11 @@ test_case "a single member in memory can be fuzzed"
 store '' 'tolerates = { crash = false }, get_own = ":8080 GET {key}"'
 gives 0 '1 held' fuzz --server d.lua --seeds 1 --jobs 1
 
-test_case "a driver may name the key of the final write as in 0.9.0 or in 0.10.0"
-for probe in faultline/probe faultline-probe; do
-    cat >d.lua <<END
+test_case "the key of the final write is faultline-probe, whatever the driver's text names"
+cat >d.lua <<'END'
 -- This comment names "faultline/probe".
-local slots = { health = "a", ["$probe"] = "b" }
-local function ask(m, verb, key, value) return tcp(m, 8080):send(verb, slots[key], " ", value, "\\n"):read_line() end
+local slots = { health = "a", ["faultline-probe"] = "b" }
+local function ask(m, verb, key, value) return tcp(m, 8080):send(verb, slots[key], " ", value, "\n"):read_line() end
 return {
   name = "slots", programs = { "./store" }, guarantees = { "history", "progress" }, cluster = { members = 1 }, ready = 8080,
   start = function() return { "store" } end,
@@ -83,6 +82,5 @@ return {
   get = function(m, key) return ask(m, "GET ", key, ""):match "VALUE (.*)" end,
 }
 END
-    plays 0 '1 held' 'expect(cli:put("health", "v"))'
-done
+plays 0 '1 held' 'expect(cli:put("health", "v"))'
 finish

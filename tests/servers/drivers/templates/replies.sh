@@ -73,7 +73,7 @@ for key in stale flaky; do
 done
 
 test_case "the exemption also covers a value that was read, but never acknowledged"
-plays 0 'history exempted: stale reads' 'cli:put("applied", "v"); expect(cli:get("applied") == "v")
+plays 0 'could not fully check linearizability: stale reads' 'cli:put("applied", "v"); expect(cli:get("applied") == "v")
   cli:put("hide", "hide applied"); cli:get("applied")' --server-args vague
 
 test_case "a declared absence always counts"

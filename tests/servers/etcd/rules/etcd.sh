@@ -10,7 +10,7 @@ test_case "unusual correct runs hold, with every message and record read"
 deep=false
 [ "${FAULTLINE_DEEP:-}" != 1 ] || deep=true
 on_etcd 0 ' held' run "$here/unusual.lua" --jobs 1 --param deep=$deep
-! grep -E '(election|commit|persisted).* exempted' out || fail "the rules were not checked"
+lacks "could not fully check.*Raft's safety"
 
 test_case "a snapshot's file is synced before the WAL names it"
 "$2" -o etcd "$here/hasty_snapshot.c"

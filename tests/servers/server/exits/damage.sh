@@ -7,6 +7,6 @@ set -eu
 . "$(dirname "$0")/../common.sh"
 
 on_etcd 0 '5 held' run "$here/damage.lua" --jobs 1
-has 'excused exit: its disk lost or corrupted synced data: panic'
-has 'excused exit: its disk returned an error'
+has 'which is allowed: its disk lost or corrupted synced data: panic'
+has 'which is allowed: its disk returned an error'
 finish

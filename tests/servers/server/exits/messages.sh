@@ -17,7 +17,8 @@ for _, message in ipairs { "peer timed out", "entry was lost" } do
   end }
 end
 END
-    gives 1 'exited unexpectedly' run case.lua --program sh --filter peer
+    : >known
+    gives 1 'exited unexpectedly' run case.lua --program sh --filter peer --known known
     sed -n '/^new findings/{n;p;}' out >known
     gives 0 ' 1 known' run case.lua --program sh --filter peer --known known
     gives 1 '^new findings' run case.lua --program sh --filter entry --known known
@@ -28,9 +29,9 @@ differ "a panic" 300 'panic: %s\ngoroutine 1 [running]:\nmain.f()'
 differ "a Java exception" 300 'java.io.IOException: %s\n  at app.Main.main(Main.java:3)'
 differ "a line that the log cuts" 5000 '%s'
 
-echo "case: the signature that 0.4.0 gave it"
+echo "case: the start of a long message accepts nothing"
 echo "assertion: N exited unexpectedly: exit status N after: $(printf '%0200d' 0 | tr 0 x)" >known
-gives 0 ' 1 known' run case.lua --program sh --filter peer --known known
+gives 1 '^new findings' run case.lua --program sh --filter peer --known known
 
 echo "case: a client program's mistake has no place inside Faultline"
 cat >driver.lua <<'END'

@@ -14,8 +14,8 @@ stands_in() {
     on_etcd "$1" "$2" run case.lua --jobs 1 --server-binary etcdutl=./tool
 }
 
-stands_in 0 'excused exit: .*only one of bump_revision and mark_compacted' 'token = "options", bump_revision = 5'
-stands_in 0 'excused exit: .*does not have' 'token = "flag", bump_revision = 5, mark_compacted = true'
+stands_in 0 'which is allowed: .*only one of bump_revision and mark_compacted' 'token = "options", bump_revision = 5'
+stands_in 0 'which is allowed: .*does not have' 'token = "flag", bump_revision = 5, mark_compacted = true'
 
 # The refusal without its cause, the cause with another error, and both with a crash.
 stands_in 1 'm1 .*mark-compacted required' 'token = "options", bump_revision = 5, mark_compacted = true'
@@ -30,7 +30,7 @@ write_case 'c:bootstrap { only = { 1 }, member = { { peers = { 1 } } } } c:await
     local backup = c:backup(1)
     expect(c:exec({ "mkdir", "-p", "/data/etcd/left" }, { on = c[2] }).status == 0)
     expect(not c:restore(backup, { members = { 2 }, within = 2*s }))' 'members = 2, start = "none"'
-on_etcd 0 'excused exit: .*data directory' run case.lua --jobs 1 --program mkdir
+on_etcd 0 'which is allowed: .*data directory' run case.lua --jobs 1 --program mkdir
 
 test_case "an etcdctl that cannot restore for this server is the user's error, and no finding"
 mkdir bin

@@ -30,7 +30,7 @@ for message in 'lease renewal failed' 'panic: runtime error: index out of range 
     member_ends 1 "$found" "$wipe send('die:$message')"
 done
 has '^likely cause: .*driver.lua:[0-9]*: another member lost .*, but exits.lost_data of the driver does not declare'
-member_ends 0 '1 excused exit: another member lost' "$wipe send('die:peer is behind') m:restart()"
+member_ends 0 'which is allowed: another member lost' "$wipe send('die:peer is behind') m:restart()"
 member_ends 1 "$found" "send('die:peer is behind')"
 member_ends 1 "$found: signal 11" "$wipe send('say:peer is behind;null')"
 
@@ -39,22 +39,22 @@ failed_sync='m:disk { error = { sync = 1 } } send("sync") m:disk { error = { syn
 member_ends 1 "$found: signal 11" "$failed_sync send('null')"
 has 'before the crash, a sync of its disk failed'
 lacks 'does not declare\|likely cause'
-member_ends 0 '1 excused exit: a sync of its disk failed' "$failed_sync send('die:bad record 7') m:restart()"
+member_ends 0 'which is allowed: a sync of its disk failed' "$failed_sync send('die:bad record 7') m:restart()"
 
 error='m:disk { error = { write = 1 } } send("write") m:disk { error = { write = 0 } }'
-excused='1 excused exit: its disk returned an error'
+excused='which is allowed: its disk returned an error'
 member_ends 0 "$excused" "$error send('die:giving up') m:restart()"
 member_ends 0 "$excused" "$error send('die:write: Input/output error') m:restart()"
 member_ends 0 "$excused" "$error send('say:giving up;die:goodbye') m:restart()"
 member_ends 0 "$excused" "$error send('sleep:2;die:giving up') m:pause() sleep(30*s) m:resume() sleep(2*s) m:restart()"
 
 # After a failed write, a member may print anything. A failed sync excuses only what the driver declares.
-member_ends 0 '1 excused exit: a write to its disk failed' "$error send('die:lease renewal failed') m:restart()"
+member_ends 0 'which is allowed: a write to its disk failed' "$error send('die:lease renewal failed') m:restart()"
 sync_error='m:disk { error = { sync = 1 } } send("sync") m:disk { error = { sync = 0 } }'
 member_ends 1 "$found" "$sync_error send('die:lease renewal failed')"
 has '\(note\|^likely cause: .*\): its disk returned an error'
 member_ends 1 "$found" "$sync_error send('say:sync: Input/output error;die:goodbye')"
-member_ends 0 '1 excused exit: a write to its disk failed' \
+member_ends 0 'which is allowed: a write to its disk failed' \
     "m:disk { error = { sync = 1 } } send('synced-write') m:disk { error = { sync = 0 } } send('die:goodbye') m:restart()"
 member_ends 1 "$found" "$error sleep(20*s) send('die:giving up')"
 member_ends 1 "$found" "m:disk { error = { write = 1 } } send('die:giving up')"
@@ -64,7 +64,7 @@ handled='a:disk { error = { write = 1 } } sleep(3*s) a:disk { error = { write = 
 member_ends 1 "$found" "local a = app('sleep:1;write;sleep:20;die:two workers hold the lock') $handled"
 member_ends 1 "$found" "local a = app('sleep:1;write;die:no cache') $handled"
 member_ends 0 "$excused" "local a = app('sleep:1;write;die:no cache', { exits = { disk_error = 'no cache' } }) $handled"
-member_ends 0 '1 excused exit: the application has may_exit: signal 6' "app('abort', { may_exit = true }) sleep(1*s)"
+member_ends 0 'which is allowed: the application has may_exit: signal 6' "app('abort', { may_exit = true }) sleep(1*s)"
 member_ends 2 'exits.disk_error: found "\*", expected a part of a message' "app('', { exits = { disk_error = '*' } })"
 member_ends 2 'disk_eror' "app('', { exits = { disk_eror = 'x' } })"
 member_ends 2 'exits.final: found "gone"' "app('', { exits = { final = 'gone' } })"
@@ -72,7 +72,7 @@ member_ends 2 'exits.stop: found "256"' "app('', { exits = { stop = 256 } })"
 
 # A failed write excuses bad data during the next recovery, but neither long after it nor after a successful one.
 failed="local a = app('sleep:1;write', { exits = { bad_data = 'bad sum' } }) $handled a:crash()"
-member_ends 0 'excused exit: a failed write' "$failed a:restart { 'server', 'sleep:50;die:bad sum' } sleep(51*s)"
+member_ends 0 'which is allowed: a failed write' "$failed a:restart { 'server', 'sleep:50;die:bad sum' } sleep(51*s)"
 member_ends 1 "$found" "$failed a:restart { 'server', 'sleep:70;die:bad sum' } sleep(71*s)"
 member_ends 1 "$found" "$failed a:restart() sleep(70*s) a:crash() a:restart { 'server', 'die:bad sum' } sleep(1*s)"
 
@@ -81,19 +81,19 @@ member_ends 1 "$found: child process server: signal 6 \[at take_steps" "app('for
 member_ends 1 "$found: child process server: signal 11" "send('fork;null')"
 member_ends 1 "$found: child process server: panic: odd" "send('fork;say:panic: odd;say:goroutine 1 [running]:;die:main.f()')"
 member_ends 0 '1 held' "send('fork;die:no such file')"
-! grep -q excused out || fail "a child's status is no crash"
+! grep -q 'which is allowed' out || fail "a child's status is no crash"
 member_ends 0 "$excused: child process" "$error send('fork;say:giving up;abort')"
-member_ends 0 '1 excused exit: its parent gets the status' "send('fork;say:Traceback (most recent call last):;die:KeyError: 1')"
+member_ends 0 'which is allowed: its parent gets the status' "send('fork;say:Traceback (most recent call last):;die:KeyError: 1')"
 member_ends 1 "$found: child process server: KeyError" "send('fork;say:Traceback (most recent call last):;say:KeyError: 1;abort')"
 
 # An exception that the parent has logged neither describes nor excuses the end of a child.
 logged='say:Traceback (most recent call last):;say:KeyError: 1'
 member_ends 0 '1 held' "send('$logged;fork;die:shutting down')"
-! grep -q excused out || fail "the child got its parent's exception"
+! grep -q 'which is allowed' out || fail "the child got its parent's exception"
 member_ends 1 "$found: child process server: signal 6" "send('$logged;fork;abort')"
 
-member_ends 0 '1 excused exit: it belongs to a tool' "c:exec({ 'server', 'fork;abort' }, { on = m })"
-member_ends 0 '1 excused exit: server crashed, and its caller' "c:exec({ 'server', 'abort' }, { on = m })"
+member_ends 0 'which is allowed: it belongs to a tool' "c:exec({ 'server', 'fork;abort' }, { on = m })"
+member_ends 0 'which is allowed: server crashed, and its caller' "c:exec({ 'server', 'abort' }, { on = m })"
 
 sed 's/"giving up"/{ 7 }/' driver.lua >wrong.lua
 gives 2 'wrong.lua:4: exits.disk_error: found 7' run case.lua --server ./wrong.lua

@@ -6,7 +6,7 @@ set -eu
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/../common.sh"
 
-on_etcd 0 '10 held' run "$here/etcd.lua" --jobs 1 --program date --program sh --program cat --program openssl
+on_etcd 0 '10 held' run "$here/etcd.lua" --jobs 1 --program date --program sh --program cat --program openssl -v
 has 'faults injected: .* reset'
 has 'note: c:reset found no connection'
 

@@ -67,7 +67,7 @@ plays 0 '1 held' 'm:signal("KILL") sleep(1*ms) m:stop() sleep(1*s) expect(m.exit
 plays 1 'm1 exited unexpectedly: exit status 3 after: unrelated failure' 'm:signal("USR1", { process = 2 }) sleep(2*s)'
 plays 1 'm1 exited unexpectedly: exit status 5' 'm:signal("TERM") sidecar("end")'
 plays 0 '1 held' 'm:may_exit { process = 2 } sidecar("end") expect(not ticks_on() and cli:put("k", "v"))'
-plays 0 'excused exit: the scenario called may_exit' 'm:may_exit { process = 2 } sidecar("abort")'
+plays 0 'which is allowed: the scenario called may_exit' 'm:may_exit { process = 2 } sidecar("abort")'
 plays 1 'm1 exited unexpectedly: exit status 5' 'm:may_exit() sidecar("end")'
 plays 1 'm1 exited unexpectedly: exit status 5' 'm:may_exit { process = 2 } sidecar("end") m:restart() sidecar("end")'
 

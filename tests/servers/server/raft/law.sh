@@ -8,14 +8,16 @@ root=$(cd "$(dirname "$0")/../../../.." && pwd)
 . "$root/tests/helpers.sh"
 # shellcheck source=tests/servers/server/raft/common.sh
 . "$root/tests/servers/server/raft/common.sh"
+unset FAULTLINE_BOOT_CACHE # Commands with the same driver and options share a first boot.
+export XDG_CACHE_HOME="$work/cache"
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
 build_raft "$2"
 
 test_case "a sound server holds in every packaging, and a flawed one in none"
-first=${FAULTLINE_LAW_SEED:-4} count=3
+first=${FAULTLINE_LAW_SEED:-4} count=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || count=200
 command_gives 0 '^0 exceptions' python3 "$root/tests/servers/server/raft/law.py" "$faultline" "$first" $((first + count - 1))
-command_gives 0 '^0 exceptions' python3 "$root/tests/servers/server/raft/law.py" "$faultline" $((first + count)) $((first + count + 1)) grpc
+command_gives 0 '^0 exceptions' python3 "$root/tests/servers/server/raft/law.py" "$faultline" $((first + count)) $((first + count + count / 100)) grpc
 
 test_case "in this seed, a deposed leader acknowledges the final write"
 command_gives 0 '^0 exceptions' python3 "$root/tests/servers/server/raft/law.py" "$faultline" 37002394 37002394
@@ -51,7 +53,7 @@ echo 'scenario "deposed" { seeds = 1, run = function(c)
   c:client { endpoints = old }:get("k")
 end }' >case.lua
 gives 1 'found no value' run case.lua --server driver.lua --server-args 'words=vague flaw=local-reads'
-gives 0 "history exempted: stale reads.*also refuses with '500 ERR'" run case.lua --server driver.lua --server-args words=vague
+gives 0 "could not fully check linearizability: stale reads.*also refuses with '500 ERR'" run case.lua --server driver.lua --server-args words=vague
 lacks 'absent = '
 
 test_case "a follower that redirects to a former leader does not serve"

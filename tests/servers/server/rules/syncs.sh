@@ -30,7 +30,7 @@ return {
 END
     status=$1 pattern=$2
     shift 4
-    gives "$status" "$pattern" run case.lua --server driver.lua "$@"
+    gives "$status" "$pattern" run case.lua --server driver.lua -v "$@"
 }
 both='"synced_writes", "synced_renames"'
 

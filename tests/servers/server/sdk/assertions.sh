@@ -36,7 +36,7 @@ for value in Infinity -Infinity NaN "\"' .. string.char(92) .. 'ud800\"" "\"' ..
     asserts 0 '^SDK assertions read: 1$' "c:app { 'program', 'file', '$value', 'true' }"
 done
 asserts 3 'an assertion that cannot be read' "c:app { 'program', 'file', 'nonsense', 'true' }"
-asserts 0 '^SDK assertions read: 0$' "c:app { 'program' }" --json report.json
+asserts 0 '^SDK assertions read: 0$' "c:app { 'program' }" --json report.json -v
 has '"assertions_read": 0' report.json
 
 if command -v musl-gcc >/dev/null; then

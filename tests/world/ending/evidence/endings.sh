@@ -76,6 +76,6 @@ gives 0 'checking stopped at a finding' run case.lua --known known.txt
 echo 'return function() scenario "s" { seeds = 1, run = function() expect(false) end } end' >helper.lua
 for call in 'require "helper"()' 'return require "helper"()'; do
     echo "$call" >main.lua
-    gives 1 'replay .*main.lua' run main.lua
+    CI=true gives 1 'replay .*main.lua' run main.lua
 done
 finish

@@ -83,13 +83,13 @@ verdict 0 '' --scenario case --scenario case --seeds 2 --seeds 1
 
 test_case '--brief shows notes'
 echo 'scenario "idle" { seeds = 1, run = function(c) c:await_leader() end }' >idle.lua
-ends_saying 0 'note: no workload was checked' run idle.lua --brief
+ends_saying 0 'warning: no workload was checked' run idle.lua --brief
 
 test_case 'a fault that lasts no time'
 verdict 3 'c[1]:pause(); c[1]:resume(); cli:put("k", "v")'
 verdict 3 'c[1]:slow(5); c[1]:slow(1); cli:put("k", "v")'
 verdict 3 'c:network { loss = 0.5 }; c:network { loss = 0 }; cli:put("k", "v")'
-verdict 0 'c:isolate(c[1]); c:heal(); c[1]:crash(); c[1]:restart(); cli:put("k", "v")'
+verdict 3 'c:isolate(c[1]); c:heal(); c[1]:crash(); c[1]:restart(); cli:put("k", "v")'
 says 'the fault isolate was undone'
 verdict 3 'c:isolate(c[1]); c:heal(); cli:put("k", "v")'
 verdict 3 'c:partition({ c[1] }, { c[2], c[3] }); c:heal(); cli:put("k", "v")'
@@ -200,7 +200,7 @@ on_etcd 1 '^persisted: ' "$@" --server-args --unsafe-no-fsync
 
 test_case '--exhaust with steps left'
 verdict 0 'for i = 1, 200 do cli:put("k" .. i, "v") end'
-gives_in_time 3 'not judged  case  ([0-9]* of [0-9]* trials)' run case.lua --jobs 1 --json r.json --exhaust all --html r.html
+gives_in_time 3 'not judged  case  ([0-9]* of [0-9]* crash runs)' run case.lua --jobs 1 --json r.json --exhaust all --html r.html
 is verdict 'not judged' "$(report 's["verdict"]')"
 
 test_case '--exhaust with a failed expectation'

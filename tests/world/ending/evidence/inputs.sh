@@ -31,7 +31,7 @@ gives 0 '^faults injected: [1-9]' fuzz computed.lua "$@"
 gives 0 '^faults injected: [0-9]* delay' run computed.lua "$@" --faults delay
 # These programs send no packet that could be lost.
 gives 3 'faults loss: no such fault took effect' run computed.lua "$@" --faults crash,loss
-gives 3 'faults disk_stall: no such fault took effect' run computed.lua "$@" --faults disk_stall
+gives 3 'faults disk_stall: no such fault took effect' run computed.lua "$@" --faults disk_stall -v
 has 'a disk was stalled, but no operation had to wait'
 script syncs 'c:app { "sh", "-c", "while sleep 0.5; do echo >/data/f; sync /data/f; done" } sleep(30*s)'
 gives 0 '^faults injected: [0-9]* disk_stall' run syncs.lua "$@" --program sh --program sync --faults disk_stall

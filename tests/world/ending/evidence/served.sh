@@ -14,7 +14,7 @@ not_shown() {
 
 set -- run "$here/clusters.lua" --jobs 1 --json r.json --html r.html
 for target in gives on_etcd; do
-    $target 1 '5 scenarios: 0 held' "$@" --tag split
+    $target 1 '5 scenarios: 0 held' "$@" --tag split -v
     is 'findings that name two clusters' 5 "$(grep -c '^bootstrap: .*cluster [0-9a-f]* .* [0-9a-f]\{12,\} ' out)"
     $target 3 '2 scenarios: 0 held' "$@" --tag missing
     not_shown '{"served":{"missing":1,"waived":0}}'

@@ -1,11 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# test (slow): PROGRAM
-# drivers.sh PROGRAM: one definition of recovery decides the figure and the verdict, on a small server with defects.
+# test (slow): PROGRAM CC
+# drivers.sh PROGRAM CC: one definition of recovery decides the figure and the verdict, on a small server with defects.
 set -eu
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/../../../servers/server/common.sh"
-cp "$here"/*.lua "$here/relay.py" .
+cp "$here"/*.lua .
+"$2" -pthread -o relay "$here/relay.c"
 modes=$root/scenarios/servers/claims/modes.lua
 unrecovered='^progress: a member did not return to service'
 
@@ -40,12 +41,12 @@ has '^The leader loses power  *over [0-9]* s .* not back$'
 test_case "members that accepted writes no longer do"
 fails_to_recover ': m[23] served 0 of [0-9]* writes' no-writes "$modes" --scenario 'most members fail, and restart later'
 
-for kind in dead no-reads flaps freezes late-relapse unreliable-then-dead; do
+for kind in no-reads freezes late-relapse unreliable-then-dead ${FAULTLINE_DEEP:+dead flaps}; do
     test_case "a measured follower: $kind"
     fails_to_recover '' $kind "$modes" --scenario 'a follower crashes, and restarts later'
 done
 
-for kind in dead relapse flaps freezes brief-lapses no-writes slow-writes; do
+for kind in relapse flaps freezes brief-lapses no-writes slow-writes ${FAULTLINE_DEEP:+dead}; do
     test_case "a follower at the end of a run: $kind"
     fails_to_recover ': m3' $kind restart-follower.lua
 done
@@ -105,7 +106,7 @@ gives 0 '1 held' run switchover.lua --server primary_driver.lua --seeds 1
 
 test_case "the end of the run decides what a measurement left open, also on a core"
 gives 1 "$unrecovered" run drift-stays.lua --seeds 1 --param max_request=10
-gives 0 '1 held' run drift-stays.lua --seeds 3
+gives 0 '1 held' run drift-stays.lua --seeds 1
 
 test_case "--exhaust demands the whole period"
 gives 1 'did not return to service' run one-write.lua --server relay_driver.lua --server-args relapse --exhaust crash

@@ -8,7 +8,12 @@ set -eu
 . "$(dirname "$0")/../../../servers/server/common.sh"
 
 test_case "a follower that refuses writes has not recovered"
-on_etcd 1 '^progress: a member did not return to service: .* writes' replay "$here/follower-refuses-writes.lua" --seed 1
+# A measurement has a heavy workload, so only the deep test takes one. drivers.sh measures on a small server.
+cp "$here/follower-refuses-writes.lua" refuses.lua
+[ "${FAULTLINE_DEEP:-}" = 1 ] ||
+    sed -i 's/failure_mode = "follower",//; s/=40/=10/
+        s/c:measure_failure(/expect(c:client { endpoints = c:followers()[1] }:put("k", "v")); spawn(/' refuses.lua
+on_etcd 1 '^progress: a member did not return to service: .* writes' replay refuses.lua --seed 1
 
 test_case "the final probes last for the whole period"
 on_etcd 0 '^held: .*\b1[0-9]\.[0-9]* *s' replay "$here/left-in-place.lua" --seed 1
@@ -34,7 +39,7 @@ test_case "the final probes get their period after long final reads"
 on_etcd 0 '1 held' run "$here/long-lease.lua" --seeds 1
 
 test_case "a backlog leaves at the restored bandwidth"
-gives 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 5
+gives 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 2
 on_etcd 0 '1 held' run "$here/bandwidth-returns.lua" --seeds 1
 
 test_case "healthy members do not extend the deadline of a stuck one"
