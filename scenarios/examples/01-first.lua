@@ -1,7 +1,6 @@
 -- A scenario sets something up, breaks it, and says what must be true. Everything else
 -- (one leader a term, nothing lost, a linearizable store …) is checked without asking.
 scenario "example: a failed leader is replaced" {
-  strict = true,
   tags = { "example" }, seeds = 20,
   cluster = { members = 3 },
   run = function(c)

@@ -1,6 +1,5 @@
 -- A partition names its sides; a client stands where it is named, else it reaches all.
 scenario "example: the smaller side of a partition stands still" {
-  strict = true,
   tags = { "example" }, seeds = 20,
   cluster = { members = 5 },
   run = function(c)

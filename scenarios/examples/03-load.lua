@@ -1,7 +1,6 @@
 -- A load calls all the time; record() makes metrics of what is measured, and expect =
 -- judges them over all seeds.
 scenario "example: how long an election interrupts writers" {
-  strict = true,
   tags = { "example" }, seeds = 20,
   cluster = { members = 3 },
   run = function(c)

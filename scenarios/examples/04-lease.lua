@@ -1,6 +1,5 @@
 -- A lease is kept alive by its client; when the client is gone, so is what hangs on it.
 scenario "example: a key lives as long as its owner" {
-  strict = true,
   tags = { "example" }, seeds = 20,
   cluster = { members = 3 },
   run = function(c)

@@ -1,6 +1,5 @@
 -- A lock is a key under a lease; its revision is a token that grows with every holder.
 scenario "example: a lock goes from hand to hand" {
-  strict = true,
   tags = { "example" }, seeds = 10,
   cluster = { members = 3 },
   run = function(c)

@@ -1,6 +1,5 @@
 -- A watch tells every change in order, also across the crash of the member it was on.
 scenario "example: a watch loses nothing" {
-  strict = true,
   tags = { "example" }, seeds = 20,
   cluster = { members = 3 },
   run = function(c)

@@ -1,7 +1,6 @@
 -- at() acts at a point of a member's own work: here between the write of a log entry and
 -- the sync that makes it durable. What was not synced may be gone after a power loss.
 scenario "example: power fails before the sync" {
-  strict = true,
   tags = { "example", "power" }, seeds = 50,
   cluster = { members = 3 },
   run = function(c)

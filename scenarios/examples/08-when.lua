@@ -1,6 +1,5 @@
 -- when() watches all members and acts when something becomes true of one of them.
 scenario "example: whoever leads is paused at once" {
-  strict = true,
   tags = { "example" }, seeds = 20,
   cluster = { members = 5 },
   run = function(c)

@@ -1,7 +1,6 @@
 -- The network has delays of any shape and may lose, double, overtake and corrupt.
 -- With `tcp = false`, members see each of these faults. TCP would turn loss and corruption into long delays.
 scenario "example: a bad network is slow, not wrong" {
-  strict = true,
   tags = { "example", "network" }, seeds = 20,
   cluster = { members = 3, heartbeat = 200*ms, election = 2*s },
   network = {

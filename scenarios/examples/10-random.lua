@@ -3,7 +3,6 @@
 local members = param("members", choose { 3, 5, 7 })
 
 scenario "example: a nemesis for a minute" {
-  strict = true,
   tags = { "example", "nemesis" }, seeds = 20,
   cluster = { members = members, read = param("read", nil) }, -- With read=lease, some reads are stale.
   run = function(c)

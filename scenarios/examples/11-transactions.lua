@@ -4,7 +4,6 @@
 local isolation = param("isolation", "serializable")
 
 scenario "example: transactions under faults" {
-  strict = true,
   tags = { "example", "transactions" }, seeds = 10, needs = { "transactions" },
   network = { latency = { 50*us, param("latency", choose { 200*us, 2*ms }) } },
   run = function(c)

@@ -1,5 +1,5 @@
 -- bootstrap.lua: the members disagree about their cluster, and the operator starts again.
-scenario "a bootstrap fails" { strict = true, seeds = 10, cluster = { start = "none" }, run = function(c)
+scenario "a bootstrap fails" { seeds = 10, cluster = { start = "none" }, run = function(c)
   if not offers("token") then not_applicable("needs a token that keeps clusters apart") end
   c:bootstrap { member = { [2] = { token = "typo" }, [3] = { token = "other" } } }
   local client = c:client { timeout = 5*s }

@@ -1,5 +1,5 @@
 -- follower.lua: a minority of followers fails, and the cluster keeps serving.
-scenario "a follower loses power" { strict = true, seeds = 10, run = function(c)
+scenario "a follower loses power" { seeds = 10, run = function(c)
   local leader = c:await_leader()
   local follower = c:followers()[1]
   local client = c:client { endpoints = leader }

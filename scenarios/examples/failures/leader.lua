@@ -1,5 +1,5 @@
 -- leader.lua: the leader fails, and its successor keeps the writes and extends the leases.
-scenario "the leader crashes" { strict = true, seeds = 10, run = function(c)
+scenario "the leader crashes" { seeds = 10, run = function(c)
   local old = c:await_leader()
   local client = c:client { endpoints = c:followers() }
   if offers("leases") then expect(client:put("owner", "a", { lease = client:grant(5*s) })) end -- Nobody renews it.

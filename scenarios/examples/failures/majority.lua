@@ -1,5 +1,5 @@
 -- majority.lua: a majority fails, and the cluster refuses writes until a quorum returns.
-scenario "a majority loses power" { strict = true, seeds = 10, run = function(c)
+scenario "a majority loses power" { seeds = 10, run = function(c)
   local survivor = c:await_leader()
   local followers = c:followers()
   local client = c:client { endpoints = survivor, timeout = 2*s }

@@ -1,5 +1,5 @@
 -- partition.lua: the network cuts off the leader, and only the majority serves.
-scenario "the leader is cut off" { strict = true, seeds = 10, run = function(c)
+scenario "the leader is cut off" { seeds = 10, run = function(c)
   local old = c:await_leader()
   local minority = c:client { endpoints = old, timeout = 2*s }
   local majority = c:client { endpoints = c:followers() }

@@ -1,6 +1,6 @@
 -- Ongaro's bug in single-server changes (raft-dev, 2015): a new leader must commit an entry of its own term before it
 -- changes the membership. Otherwise its change may compete with one of its predecessor.
-scenario "a new leader's early change of membership" { strict = true,
+scenario "a new leader's early change of membership" {
   cluster = { members = 5, strict_reconfig = false, commit_interval = 0 },
   network = { tcp = false }, -- Raft's own model has single messages, and no store.
   run = function(c)

@@ -1,6 +1,6 @@
 -- Section 8 of the Raft paper: a new leader's commit index may lag behind its predecessor's until its first own entry
 -- is committed. A read before that could miss an acknowledged write.
-scenario "a read before the new leader's first commit" { strict = true,
+scenario "a read before the new leader's first commit" {
   cluster = { commit_interval = 0 },
   network = { tcp = false }, -- Raft's own model has single messages, and no store.
   run = function(c)

@@ -1,5 +1,5 @@
 -- Figure 8 of the Raft paper: an entry of an earlier term is not committed just because a majority has it.
-scenario "figure 8" { strict = true,
+scenario "figure 8" {
   cluster = { members = 5, max_message = 1, commit_interval = 0 },
   network = { tcp = false }, -- Raft's own model has single messages, and no store.
   run = function(c)

@@ -202,7 +202,7 @@ end
 local function experiment_on(grid, figure)
   return {
     grid = grid, figure = figure, run = run, seeds = offers("processes") and 4 or 20,
-    needs = { "revisions" }, tolerance = "exceeded", strict = true,
+    needs = { "revisions" }, tolerance = "exceeded",
     cluster = function(point)
       local setup = setup_at(point)
       return { heartbeat = setup.heartbeat, election = setup.election, members = setup.members }

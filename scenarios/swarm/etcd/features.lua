@@ -82,7 +82,7 @@ function works.progress_notify(_, cli)
   local watch = cli:watch("feature/idle", { progress = true })
   local revision = watch and cli:put("feature", new_value())
   if not revision then return false end
-  watch:next { within = 3*s }
+  local _ = watch:next { within = 3*s }
   watch:cancel()
   return watch.revision >= revision
 end

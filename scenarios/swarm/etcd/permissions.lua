@@ -48,7 +48,7 @@ local function watch(user)
   local key, range_end = random_range()
   local opened = user:watch(key, { ["end"] = random(4) == 1 and "\0" or range_end })
   if not opened then return end
-  opened:next { within = 200*ms }
+  local _ = opened:next { within = 200*ms }
   opened:cancel()
 end
 

@@ -171,7 +171,7 @@ local function probe_watches(audit)
         evidence = ("progress to revision %s, expected %d"):format(watch.revision, revision)
       end
       watch:progress()
-      watch:next { within = 20*ms }
+      local _ = watch:next { within = 20*ms }
       sleep(5*ms) -- `next` returns at once if a compaction has ended the watch.
     end
     watch:cancel()

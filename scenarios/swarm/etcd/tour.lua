@@ -108,7 +108,7 @@ local function compact(cli, revision)
     cli:txn { success = { { "get", A }, { "txn", { success = { { "get", B, { rev = past } } } } } } }
   end
   local late = cli:watch(FIRST, { ["end"] = END, rev = revision - 1 })
-  if late then late:next { within = 300*ms } end
+  if late then local _ = late:next { within = 300*ms } end
 end
 
 ---@param cli faultline.client

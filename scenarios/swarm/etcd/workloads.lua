@@ -110,7 +110,7 @@ end
 
 -- etcd's own client library competes for a lock, and watches it. Each process costs about 0.2 CPU-seconds.
 function workloads.etcdctl(swarm)
-  local function run(within, ...) swarm.c:exec({ "etcdctl", ... }, { within = within }) end
+  local function run(within, ...) local _ = swarm.c:exec({ "etcdctl", ... }, { within = within }) end
   spawn(run, 12*s, "watch", "--prefix", "--prev-kv", "door/")
   for _ = 1, 2 do
     spawn(function()

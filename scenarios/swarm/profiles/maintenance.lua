@@ -165,7 +165,7 @@ local function idle_watch(c, world)
   for i = 1, random(3, 6) do
     local revision = cli:put("upkeep/1", tostring(i))
     eventually(function()
-      watch:next { within = 10*ms }
+      local _ = watch:next { within = 10*ms }
       return not revision or watch.revision >= revision
     end, { within = every + 200*ms, every = 10*ms })
   end

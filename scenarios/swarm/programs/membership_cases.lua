@@ -123,7 +123,7 @@ cases["two removals"] = function(on)
   on.c:partition(near, far)
   for slot = 1, open_count do
     spawn(function()
-      on.c:remove_member(far[slot], { within = E / 2 })
+      local _ = on.c:remove_member(far[slot], { within = E / 2 })
       open_count = open_count - 1
     end)
   end

@@ -46,7 +46,7 @@ local function overlapping_attempts(swarm)
   local held, lease = holder:lock("door", { within = 5*s }), waiter:grant(60)
   if not held or not lease then return end
   local again, why, waited
-  spawn(function() waiter:lock("door", { lease = lease, within = 2*s }) end)
+  spawn(function() local _ = waiter:lock("door", { lease = lease, within = 2*s }) end)
   sleep(1*s)
   spawn(function()
     local began = now()

@@ -84,7 +84,7 @@ local function compaction_boundary(cli)
   cli:range("errand/", "errand0", { rev = revision })
   local watch = cli:watch("errand/", { ["end"] = "errand0", rev = revision, prev_kv = random(2) == 1 })
   if not watch then return end
-  watch:next { within = 200*ms }
+  local _ = watch:next { within = 200*ms }
   watch:cancel()
 end
 

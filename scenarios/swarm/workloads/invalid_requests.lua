@@ -12,7 +12,7 @@ end
 
 -- Each function takes a client and a revoked lease.
 local all = {
-  function(cli) cli:watch("mistake/b", { ["end"] = "mistake/a" }):next { within = 200*ms } end,
+  function(cli) local _ = cli:watch("mistake/b", { ["end"] = "mistake/a" }):next { within = 200*ms } end,
   function(cli) cli:grant(10000000000) end,
   function(cli) cli:put("", "x") end,
   function(cli) cli:put("mistake/none", nil, { ignore_value = true }) end,

@@ -123,7 +123,7 @@ local function watch(cli, revision)
   local seen = cli:watch(choose(keys), options)
   if not seen then return end
   if random(2) == 1 then seen:progress() end
-  seen:next { within = 200*ms }
+  local _ = seen:next { within = 200*ms }
   seen:cancel()
 end
 

@@ -227,7 +227,7 @@ end
 all.learner = membership(function(task, m)
   local learner = add_learner(task, { start = false, within = CHANGE_TIME })
   task.c:update_member(m)
-  if learner then task.c:remove_member(learner, { within = CHANGE_TIME }) end
+  if learner then local _ = task.c:remove_member(learner, { within = CHANGE_TIME }) end
 end)
 
 all.add_voter = membership(function(task)
@@ -240,7 +240,7 @@ end)
 
 all.remove_voter = membership(function(task, m)
   local removed = task.dice:choose { m, task.dice:choose(task.state.members) }
-  task.c:remove_member(removed, { within = CHANGE_TIME })
+  local _ = task.c:remove_member(removed, { within = CHANGE_TIME })
 end)
 
 return { all = all }
