@@ -64,7 +64,7 @@
 ---@field cpu? faultline.cpu_options|number|fun(p: table): faultline.cpu_options|number `cpu = {}`: a core's costs; or a speed, where 1 is one reference processor, which also makes the computation of real programs take time
 ---@field data? faultline.size|string|fun(p: table): faultline.size|string `data = nil`: what the cluster holds at the start: a size, or a file of `etcdctl snapshot save`
 ---@field tolerance? "exceeded"|"lossy" `tolerance = nil`: "exceeded": faults exceed the cluster's tolerance, so liveness is not checked; "lossy": synced data may be lost
----@field strict? boolean `strict = false`: like --strict: likely mistakes are errors, and only `intends` and `tolerance` waive a check
+---@field strict? boolean `strict = true`: false turns off the checks of its Lua, if they refuse it wrongly; --strict overrides that
 ---@field intends? string[] `intends = {}`: outcomes that are no mistake: "no_quorum", "refused_start", "several_clusters", "failed_requests", "idle_fault", "idle_trigger", "skipped_assertion", "ignored_option", "expired_wait"
 ---@field checks? table<string, boolean> `checks = {}`: checkers to disable: { lease = false }; client = true acts as --checks +client
 ---@field arms? string[] `arms = {}`: checkers and faults that some run must exercise
@@ -149,7 +149,7 @@
 ---@field segment? faultline.size `segment = 64*MiB`: log segment size
 ---@field preallocate? faultline.size `preallocate = 0`: log preallocation step; etcd preallocates two segments
 ---@field async_storage? boolean `async_storage = false`: keep ticking during disk writes, so that a disk stall does not depose the leader as in etcd
----@field commit_interval? faultline.duration `commit_interval = nil`: interval of store commits, which block apply; nil: commits are free; etcd uses 100*ms
+---@field commit_interval? faultline.duration `commit_interval = 100*ms`: interval of store commits, which take two syncs and block apply; 0 makes commits free on the built-in core
 ---@field max_learners? integer `max_learners = 1`: maximum number of learners
 ---@field quota? faultline.size `quota = 2048*MiB`: store file size at which writes are rejected; only m:defrag() shrinks the file
 ---@field corrupt_check? faultline.duration `corrupt_check = nil`: interval of store hash comparisons; nil: never
@@ -189,15 +189,15 @@
 ---@class faultline.network_options
 ---@field latency? faultline.delay `latency = {0.5*ms, 2*ms}`: one-way delay
 ---@field rtt? faultline.duration|table<string, faultline.duration> `rtt = nil`: round trips, fixed for the whole run: { within=, between=, ["east-west"]= }
----@field loss? faultline.fraction `loss = 0`: fraction of datagrams lost; a loss delays a stream by 200 ms
----@field duplicate? faultline.fraction `duplicate = 0`: fraction of datagrams duplicated
----@field reorder? faultline.fraction `reorder = 0`: fraction of datagrams that may be reordered
+---@field loss? faultline.fraction `loss = 0`: fraction of packets lost, which TCP retransmits
+---@field duplicate? faultline.fraction `duplicate = 0`: fraction of packets, or of a core's Raft messages, duplicated
+---@field reorder? faultline.fraction `reorder = 0`: fraction of packets, or of a core's Raft messages, that may be reordered
 ---@field corrupt? faultline.fraction `corrupt = 0`: fraction of frames in which one to three bits flip
 ---@field bandwidth? faultline.size `bandwidth = nil`: bytes per second per link; nil: unlimited
 ---@field queue? integer `queue = 4096`: maximum frames in flight per link; more are dropped, except snapshot chunks and client traffic that is being read
 ---@field window? faultline.size `window = 64*KiB`: flow-control window for watch events and snapshot chunks
 ---@field mtu? faultline.size `mtu = 1500`: larger IP packets are dropped, and their sender is not told
----@field tcp? boolean `tcp = false`: a core's connections survive cuts and loss, and retransmit with Linux's back-off; fixed for the whole run. Real programs always use TCP
+---@field tcp? boolean `tcp = true`: false: a core's Raft messages are datagrams, which are lost for good, and flow as soon as a cut heals; fixed for the whole run. Real programs always use TCP
 ---@field read_timeout? faultline.duration `read_timeout = nil`: with `tcp`, a core's peers reconnect after this much silence: 5 s in etcd 3.4, none in 3.5
 
 ---@class faultline.disk_options
@@ -248,7 +248,8 @@
 ---@field site? string `site = nil`: where its clients are
 ---@field keepalive? faultline.keepalive_options `keepalive = nil`: its clients' pings, as for c:client
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
----@field record? string `record = nil`: name of a metric that gets the latency of each successful request
+---@field record? string `record = nil`: name of a metric that gets the latency of each request; its count and rate are those of the successful ones
+---@field raw? boolean `raw = false`: in a closed loop, do not count the requests that a stall kept it from sending
 ---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use; nil: all
 
 ---@class faultline.inject_options
@@ -438,6 +439,7 @@
 ---@field timeout? faultline.duration `timeout = 2*(5*s + 2*E)`: request deadline
 ---@field keepalive? faultline.keepalive_options `keepalive = nil`: {every=, timeout=, idle=, least=}: pings that detect dead connections; nil: off
 ---@field reconnect? faultline.duration `reconnect = 120*s`: maximum reconnect backoff; it starts at 1 s and grows by 1.6
+---@field max_send? faultline.size `max_send = 2*MiB`: a larger request fails without being sent, as in etcd's client; a driver's client has no limit by default
 ---@field redirects? boolean `redirects = true`: false: a driver's redirect() counts as a refusal, so that only the endpoints serve
 ---@field renew? "stream"|"turn" `renew = "stream"`: renew all leases over one connection, like etcd; "turn" rotates endpoints and tolerates a hung member
 ---@field user? string `user = nil`: with cluster.auth: log in as this user; nil: root
@@ -1285,7 +1287,7 @@ local load = {}
 ---`load:stop()`: stop issuing requests
 function load:stop() end
 
----`load:latency(q)`: return a latency quantile in seconds, or nil without responses; an unanswered request counts with the time that it has waited
+---`load:latency(q)`: return a latency quantile in seconds, or nil without requests; a failed one counts with its whole timeout, and one in flight with its wait so far
 ---@return faultline.duration?
 function load:latency(q) end
 
