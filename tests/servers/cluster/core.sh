@@ -36,7 +36,7 @@ describe 'sites = { ["<a>"] = 2, b = 1 }, objectives = { write_gap = 30*s }'
 ends 2 run --db r.db --resume
 
 test_case "each objective can be missed"
-describe 'objectives = { write_gap = 0.2*s, read_gap = 0.2*s, recovery_time = 1*s }'
+describe 'objectives = { write_gap = 0.2*s, read_gap = 0.2*s, recovery_time = 0.2*s }'
 table 1 '^All 3 objectives are missed' --filter 'leader loses' --json r.json
 for name in write_gap read_gap recovery_time; do has "max of $name" r.json; done
 describe 'cluster = { members = 1 }, objectives = { write_gap = 1*s, controllers_lost_share = 0 }'
@@ -74,12 +74,12 @@ table 0 'The new member served after [12][0-9]\.[0-9] s' --filter replaced
 
 test_case "etcd's settings"
 describe ''
-printf '%s\n' 'election-timeout: 300' 'max-txn-ops: 5' 'snapshot-count: many' \
+printf '%s\n' 'election-timeout: 300' 'max-txn-opts: 5' 'snapshot-count: many' \
     'initial-cluster: a=http://a:2380,b=http://b:2380,c=http://c:2380,d=http://d:2380' >etcd.yml
 table 2 'etcd would refuse to start' --server-config etcd.yml
 echo 'heartbeat-interval: 50' >>etcd.yml
 table 1 'The bootstrap fails: etcd.yml:3: snapshot-count' --server-config etcd.yml --filter 'leader loses'
-has 'does not apply max-txn-ops (line 2)'
+has 'does not read max-txn-opts (line 2)'
 has 'refuse the value of snapshot-count (line 3)'
 sed -i 's/many/1000/' etcd.yml # A broken cluster gets no table.
 table 0 ', 4 members' --server-config etcd.yml --filter 'leader loses'

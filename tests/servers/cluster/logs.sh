@@ -28,12 +28,17 @@ has 'missed, with 12 a day'
 sed 's/"100ms"/"500ms"/; s/timeout":"1s"/timeout":"5s"/' etcd.log >patient.log
 reads 0 'heartbeat 500 ms, election timeout 5 s' patient.log
 
+test_case "a log without a write may hide an old alarm"
+grep -v 'saved snapshot' patient.log >silent.log
+reads 3 'neither a write nor the state of the alarms' silent.log
+
 test_case "UTF-16 and the zeros of a power loss change no answer"
 cat >start <<'END'
 {"level":"info","ts":"2025-05-02T08:00:00Z","msg":"starting an etcd server","name":"m1","heartbeat-interval":"100ms","election-timeout":"1s"}
 {"level":"info","ts":"2025-05-02T08:00:01Z","msg":"a1 switched to configuration voters=(161 178 195)"}
 {"level":"info","ts":"2025-05-02T08:00:02Z","msg":"raft.node: a1 elected leader a1 at term 2"}
 {"level":"info","ts":"2025-05-02T08:00:03Z","msg":"published local member to cluster through raft","local-member-id":"a1"}
+{"level":"info","ts":"2025-05-02T08:00:04Z","msg":"saved snapshot","snapshot-index":100001}
 END
 alarm='{"alarm":"NOSPACE","from":"a1","level":"warn","msg":"alarm raised","site":"Zürich","ts":"2025-05-02T08:30:00Z"}'
 slow='{"level":"warn","ts":"2025-05-02T08:16:00Z","msg":"apply request took too long","took":"750.2µs","expected-duration":"500µs"}'
@@ -70,6 +75,7 @@ cat >old.log <<'END'
 Dec 31 23:00:00 a etcd[9]: raft2020/12/31 23:00:00 INFO: a1 switched to configuration voters=(161 178 195) learners=(7)
 Jan 01 01:00:02 a etcd[9]: sync duration of 1m2.5s, expected less than 1s
 Jan 01 01:00:02 a etcd[9]: raft2021/01/01 01:00:02 INFO: raft.node: a1 changed leader from a1 to b2 at term 9
+Jan 01 01:00:02 a etcd[9]: saved snapshot at index 100001
 END
 reads 0 'Jan 01 01:00:02: the leader fails: the disk of a1 stalled for 62.5 s while it led' old.log
 has 'measured: members (old.log:2).* 1 leader change in 2 hours'
@@ -88,6 +94,7 @@ reads 1 'wiped.log:2: .*Keep a copy.* 2025-03-01 08:00:02: the bootstrap fails: 
 {
     line 9 info 'starting an etcd server' '"name":"n2"'
     line 10 info 'published local member to cluster through raft' '"local-member-id":"b3"'
+    line 10 info 'saved snapshot'
 } >>wiped.log
 only='no fault' reads 0 'the bootstrap fails (1)' wiped.log
 ! grep -q 'Keep a copy' out || fail "the member serves"

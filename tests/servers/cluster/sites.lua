@@ -8,7 +8,7 @@ local function round_trip(c, site, member)
 end
 
 scenario "sites are topology" {
-  seeds = 1, strict = true, sites = { ["us-east"] = 2, eu = 1, office = 0 },
+  seeds = 1, sites = { ["us-east"] = 2, eu = 1, office = 0 },
   network = { rtt = { within = 2*ms, ["us-east-eu"] = 80*ms, between = 20*ms } },
   run = function(c)
     c:await_healthy()

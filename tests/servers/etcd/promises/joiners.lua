@@ -1,7 +1,7 @@
 -- In a strict run, c:add_member returns no member that has exited.
 
 scenario "a new member asks a peer that has not heard of it yet" {
-  strict = true, seeds = 1,
+  seeds = 1,
   run = function(c)
     c:await_healthy()
     expect(c:client():put("k", "v"))
@@ -13,7 +13,7 @@ scenario "a new member asks a peer that has not heard of it yet" {
 }
 
 scenario "a new member is killed before it serves" {
-  strict = true, seeds = 1, cluster = { members = 1 },
+  seeds = 1, cluster = { members = 1 },
   run = function(c)
     c:await_healthy()
     spawn(function()

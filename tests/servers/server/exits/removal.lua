@@ -3,7 +3,7 @@
 -- The endpoint is a closed port, since a gateway on m1 would connect to itself without end.
 local function occupy_port(c, m)
   spawn(function()
-    c:exec({ "etcd", "gateway", "start", "--listen-addr=0.0.0.0:2379", "--endpoints=m1:1" },
+    local _ = c:exec({ "etcd", "gateway", "start", "--listen-addr=0.0.0.0:2379", "--endpoints=m1:1" },
       { on = m, within = 5*s })
   end)
 end
