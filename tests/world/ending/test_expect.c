@@ -66,15 +66,11 @@ static void record_ratio(void)
     }
 }
 
-enum mode { PLAIN, STRICT, SHARD, DEVIATION, MODES };
+enum mode { PLAIN, SHARD, DEVIATION, MODES };
 
-/* Strictness applies neither to a shard nor to a known deviation. */
 static enum mode draw_mode(void)
 {
     enum mode mode = law_below(MODES);
-    if (mode == STRICT || (mode != PLAIN && law_coin())) {
-        rig_add_evidence(tally, (struct check_evidence){.kind = CHECK_EVIDENCE_STRICT_BOUNDS, .count = 1});
-    }
     tally->is_shard = mode == SHARD;
     row.parts = mode == DEVIATION ? "of a reason" : NULL;
     return mode;
@@ -116,13 +112,12 @@ Test(ending_expect, an_extreme_is_decided_once_further_runs_cannot_cross_the_bou
         bool is_whole = law_coin();
         bool is_inside = law_coin();
         declare(stats[slot].stat, law_coin(), is_whole);
-        enum mode mode = draw_mode();
+        (void)draw_mode();
         set_bound(law_coin(), stats[slot].value, is_inside ? 0 : -0.5);
         record(tally, RUN_COUNT, 90, 1);
 
         bool is_later_inside = stats[slot].later <= row.max || stats[slot].later >= row.min;
-        bool is_final =
-            is_whole || is_later_inside == is_inside || (mode == STRICT && !scenario->is_experiment);
+        bool is_final = is_whole || is_later_inside == is_inside;
         LAW_IS(is_final ? decided(is_inside) : CAMPAIGN_OPEN, campaign_expect_state(tally, &row));
         LAW_IS(is_final, campaign_demand_is_sure(tally));
     }
@@ -149,7 +144,6 @@ Test(ending_expect, an_experiment_fails_only_beyond_its_confidence_interval)
     /* By mode, and then by whether all seeds have run. */
     static const char *const verdicts[MODES][2][PLACES] = {
         [PLAIN] = {{"open", "open", "open", "unmet"}, {"met", "met", "open", "unmet"}},
-        [STRICT] = {{"open", "open", "unmet", "unmet"}, {"met", "met", "unmet", "unmet"}},
         [SHARD] = {{"open", "open", "open", "unmet"}, {"met", "met", "open", "unmet"}},
         [DEVIATION] = {{"open", "open", "open", "parts"}, {"unmet", "open", "parts", "parts"}},
     };

@@ -6,16 +6,12 @@
 
 #include <criterion/criterion.h>
 
-#define NOW_NS (100 * SECOND)
-
 enum life {
     SERVING,
-    JUST_STARTED,
     KILLED,
     STOPPED,
-    REMOVED_CORE, /* The rest are lost. */
-    STUCK,
-    PANICKED,
+    REMOVED_CORE,
+    PANICKED, /* The final healing does not restart this one, or the rest. */
     REFUSED,
     WIPED,
     VOLATILE,
@@ -27,14 +23,12 @@ enum life {
 
 static struct ending_fate fate_of(enum life life)
 {
-    struct ending_fate fate = {.has_started = life != NEVER_STARTED, .election_ns = SECOND};
+    struct ending_fate fate = {.has_started = life != NEVER_STARTED};
     fate.runs_servers = life == REMOVED_SERVER || life == VOLATILE || (life != REMOVED_CORE && law_coin());
     fate.has_driver = life == VOLATILE || (fate.runs_servers && law_coin());
     fate.survives_crashes = fate.has_driver ? life != VOLATILE : law_coin();
 
-    fate.is_booting = life == JUST_STARTED || life == STUCK;
-    fate.is_alive = life == SERVING || fate.is_booting;
-    fate.started_ns = NOW_NS - law_reaching(2 * SECOND + 1, life != JUST_STARTED);
+    fate.is_alive = life == SERVING;
     fate.is_wiped = life == WIPED;
     fate.is_removed = life == REMOVED_CORE || life == REMOVED_SERVER;
 
@@ -52,7 +46,7 @@ static struct ending_fate fate_of(enum life life)
     return fate;
 }
 
-enum touch { PEERS, DISCOVERY, SRV, NAME, URL, TOKEN, BY_HAND, ASSERTION, HOLD, UNTOUCHED, TOUCHES };
+enum touch { PEERS, DISCOVERY, SRV, NAME, URL, HOLD, UNTOUCHED, TOUCHES };
 
 static struct ending_start start_of(enum touch touch)
 {
@@ -62,9 +56,6 @@ static struct ending_start start_of(enum touch touch)
                                  .has_own_srv = touch == SRV,
                                  .has_own_name = touch == NAME,
                                  .has_own_url = touch == URL,
-                                 .has_own_token = touch == TOKEN,
-                                 .is_by_hand = touch == BY_HAND,
-                                 .is_loss_asserted = touch == ASSERTION,
                                  .is_held = touch == HOLD};
 }
 
@@ -74,20 +65,19 @@ Test(ending_fate, healing_restarts_the_victims_of_faults_that_still_have_their_d
         enum life life = law_below(LIVES);
         struct ending_fate fate = fate_of(life);
 
-        LAW_IS(life >= KILLED && life < STUCK, ending_comes_back(&fate));
-        LAW_IS(life >= STUCK, ending_is_lost(&fate, NOW_NS));
+        LAW_IS(life >= KILLED && life < PANICKED, ending_comes_back(&fate));
         LAW_IS(life < NEVER_STARTED && life != REMOVED_CORE, ending_is_missed(&fate, false));
         LAW_IS(false, ending_is_missed(&fate, true));
         LAW_IS(life == REFUSED ? ENDING_REFUSAL_UNEXPLAINED : ENDING_NO_OBJECTION,
-               ending_rule_on_refusal(&fate, start_of(UNTOUCHED), (struct ending_scenario){0}));
+               ending_rule_on_refusal(&fate, (struct ending_scenario){0}));
     }
 }
 
 Test(ending_fate, a_scenario_may_cause_a_refused_or_endless_start)
 {
     while (law_next()) {
-        enum { PLAIN, STRICT, INTENDS, TOLERATES, TRIAL, STORIES } story = law_below(STORIES);
-        struct ending_scenario scenario = {.is_strict = story == STRICT || (story != PLAIN && law_coin()),
+        enum { PLAIN, INTENDS, TOLERATES, TRIAL, STORIES } story = law_below(STORIES);
+        struct ending_scenario scenario = {.is_fuzzer = law_coin(),
                                            .intents = (story == INTENDS) << SIM_INTENT_REFUSED_START,
                                            .exceeds_tolerance = story == TOLERATES,
                                            .is_trial = story == TRIAL};
@@ -95,12 +85,11 @@ Test(ending_fate, a_scenario_may_cause_a_refused_or_endless_start)
         struct ending_start start = start_of(touch);
         struct ending_fate fate = fate_of(REFUSED);
 
-        const enum ending_refusal refusals[STORIES] = {
-            [PLAIN] = touch <= ASSERTION ? ENDING_NO_OBJECTION : ENDING_REFUSAL_UNEXPLAINED,
-            [STRICT] = ENDING_REFUSAL_UNEXPLAINED,
+        static const enum ending_refusal refusals[STORIES] = {
+            [PLAIN] = ENDING_REFUSAL_UNEXPLAINED,
             [INTENDS] = ENDING_REFUSAL_INTENDED,
         };
-        LAW_IS(refusals[story], ending_rule_on_refusal(&fate, start, scenario));
+        LAW_IS(refusals[story], ending_rule_on_refusal(&fate, scenario));
 
         enum ending_delay delay = touch == HOLD ? ENDING_DELAY_BY_HOLD : ENDING_DELAY_UNEXPLAINED;
         if (touch <= URL && start.is_first) { /* A restart ignores these settings. */
@@ -123,18 +112,16 @@ Test(ending_fate, an_exit_that_a_wait_has_met_is_ruled_as_a_refused_start)
 {
     while (law_next()) {
         enum { UNEXPLAINED, AWAITED, DISK_ERROR, SUPERVISED, REPLACED, STORIES } story = law_below(STORIES);
-        struct ending_scenario scenario = {.is_strict = law_coin(), .exceeds_tolerance = law_below(8) == 0};
+        struct ending_scenario scenario = {.is_fuzzer = law_coin(), .exceeds_tolerance = law_below(8) == 0};
         scenario.intents = (law_below(4) == 0) << SIM_INTENT_REFUSED_START;
-        struct ending_exit exit = {.start = start_of(law_below(TOUCHES)),
-                                   .is_awaited = story == AWAITED,
+        struct ending_exit exit = {.is_awaited = story == AWAITED,
                                    .follows_disk_error = story == DISK_ERROR,
                                    .has_supervisor_restarted = story == SUPERVISED};
         exit.follows_damage = story == REPLACED || law_coin();
         exit.has_left = story == REPLACED || (!exit.follows_damage && law_coin());
 
         struct ending_fate refused = fate_of(REFUSED);
-        LAW_IS(story == UNEXPLAINED ? ending_rule_on_refusal(&refused, exit.start, scenario)
-                                    : ENDING_NO_OBJECTION,
+        LAW_IS(story == UNEXPLAINED ? ending_rule_on_refusal(&refused, scenario) : ENDING_NO_OBJECTION,
                ending_rule_on_exit(exit, scenario));
     }
 }

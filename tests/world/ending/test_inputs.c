@@ -79,8 +79,6 @@ Test(ending_inputs, the_scope_of_an_input_decides_whose_runs_use_or_excuse_it)
 
         LAW_IS(story < first_excuses[input], campaign_inputs_are_open(&rig.campaign, own));
         LAW_IS(story < first_excuses[input], is_blamed());
-        campaign_tally_conclude(own);
-        LAW_IS(true, !campaign_reasons_find(own->reasons, CAMPAIGN_REASON_UNTRUE_CONDITION));
     }
 }
 

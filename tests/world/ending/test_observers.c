@@ -82,10 +82,12 @@ Test(ending_observers, only_the_scenarios_clients_make_a_workload)
         sim_used_sent(world, client, &put);
         LAW_IS(sender == SCENARIO, world->served->has_sent_since);
 
-        sim_used_asserted(world, ~sim_used_workload_bit(&put));
-        LAW_IS(false, world->served->workloads[ENDING_PUT].is_asserted);
-        sim_used_asserted(world, sim_used_workload_bit(&put));
-        LAW_IS(sender == SCENARIO, world->served->workloads[ENDING_PUT].is_asserted);
+        const struct ending_workload *puts = &world->served->workloads[ENDING_PUT];
+        sim_used_asserted(world, ~sim_used_kinds_of(&put));
+        LAW_IS(sender == SCENARIO, puts->precedes_assertion);
+        LAW_IS(false, puts->outcomes.is_asserted);
+        sim_used_asserted(world, sim_used_kinds_of(&put));
+        LAW_IS(sender == SCENARIO, puts->outcomes.is_asserted);
         sim_world_free(world);
     }
 }
@@ -110,17 +112,21 @@ Test(ending_observers, only_a_successful_write_casts_doubt_on_other_failures)
     }
 }
 
-Test(ending_observers, an_assertion_covers_only_earlier_faults)
+Test(ending_observers, an_assertion_covers_only_earlier_failures_of_its_kind)
 {
+    const struct wire_request get = {.kind = WIRE_KV, .op = {.kind = KV_RANGE}};
+    const struct wire_request put = {.kind = WIRE_KV, .op = {.kind = KV_PUT}};
     boot();
-    sim_served_asserted(world);
-    LAW_IS(false, sim_served_is_fault_asserted(world, SIM_KIND_CRASH));
-    LAW_IS(NULL, sim_member_crash(world, 1));
-    LAW_IS(false, sim_served_is_fault_asserted(world, SIM_KIND_CRASH));
+    struct ending_history *history = &world->served->history;
+    sim_used_asserted(world, UINT32_MAX);
+    LAW_IS(false, history->reads.is_asserted || history->writes.is_asserted);
 
-    pass(MS);
-    sim_served_asserted(world);
-    LAW_IS(true, sim_served_is_fault_asserted(world, SIM_KIND_CRASH));
+    history->reads.has_failed = history->writes.has_failed = true;
+    sim_used_asserted(world, sim_used_kinds_of(&get));
+    LAW_IS(true, history->reads.is_asserted);
+    LAW_IS(false, history->writes.is_asserted);
+    sim_used_asserted(world, sim_used_kinds_of(&put));
+    LAW_IS(true, history->writes.is_asserted);
     sim_world_free(world);
 }
 

@@ -16,22 +16,12 @@ static struct ending_run quiet_run(void)
 }
 
 /* Gives the scenario an attitude towards an outcome, and returns the excuse that follows. */
-static enum ending_excuse draw_attitude(struct ending_scenario *scenario, enum sim_intent intent,
-                                        bool *is_asserted)
+static enum ending_excuse draw_attitude(struct ending_scenario *scenario, enum sim_intent intent)
 {
-    enum {
-        TOLERATES,
-        INTENDS,
-        ASSERTS,
-        ASSERTS_BUT_IS_STRICT,
-        INTENDS_OTHER,
-        SILENT,
-        ATTITUDES
-    } attitude = law_below(ATTITUDES);
-    static const enum ending_excuse excuses[ATTITUDES] = {ENDING_TOLERATED, ENDING_INTENDED, ENDING_ASSERTED};
+    enum { TOLERATES, INTENDS, INTENDS_OTHER, SILENT, ATTITUDES } attitude = law_below(ATTITUDES);
+    static const enum ending_excuse excuses[ATTITUDES] = {ENDING_TOLERATED, ENDING_INTENDED};
 
-    *is_asserted = attitude == ASSERTS || attitude == ASSERTS_BUT_IS_STRICT;
-    scenario->is_strict = *is_asserted ? attitude == ASSERTS_BUT_IS_STRICT : law_coin();
+    scenario->is_fuzzer = law_coin();
     scenario->exceeds_tolerance = attitude == TOLERATES;
     scenario->intents = (attitude == INTENDS) << intent | (attitude == INTENDS_OTHER)
                                                               << SIM_INTENT_IDLE_FAULT;
@@ -88,27 +78,43 @@ Test(ending_served, a_scenario_may_mean_that_nothing_is_served)
 {
     while (law_next()) {
         struct ending_run run = quiet_run();
-        enum ending_excuse excuse =
-            draw_attitude(&run.scenario, SIM_INTENT_NO_QUORUM, &run.history.is_start_asserted);
+        enum ending_excuse excuse = draw_attitude(&run.scenario, SIM_INTENT_NO_QUORUM);
         LAW_IS(excuse, ending_rule_on_workload(&run).excuse);
         LAW_IS(SIM_INTENT_NO_QUORUM, ending_rule_on_workload(&run).remedy);
         LAW_IS(excuse == ENDING_TOLERATED ? ENDING_UNANSWERED : ENDING_NEVER_SERVED,
                ending_rule_on_workload(&run).outcome);
 
-        /* An assertion before the first request says nothing about it. */
-        run.history.has_sent = run.history.is_start_asserted = true;
+        run.history.has_sent = true;
         enum sim_intent intent = law_coin() ? SIM_INTENT_NO_QUORUM : SIM_INTENT_FAILED_REQUESTS;
-        excuse = draw_attitude(&run.scenario, intent, &run.history.is_request_asserted);
+        excuse = draw_attitude(&run.scenario, intent);
         LAW_IS(excuse, ending_rule_on_workload(&run).excuse);
         LAW_IS(excuse == ENDING_INTENDED ? intent : SIM_INTENT_FAILED_REQUESTS,
                ending_rule_on_workload(&run).remedy);
     }
 }
 
-Test(ending_served, faults_excuse_failures_if_the_healed_cluster_works)
+Test(ending_served, an_assertion_excuses_only_the_failures_that_it_has_tested)
 {
     while (law_next()) {
-        enum { HINDERED, UNEXPLAINED, ALSO_BROKEN, STAYS_DOWN, STRICT, STORIES } story = law_below(STORIES);
+        enum { WRITES, READS, BOTH, NEITHER, KINDS } failed = law_below(KINDS);
+        struct ending_run run = quiet_run();
+        run.history.has_sent = true;
+        run.history.writes.has_failed = failed == WRITES || failed == BOTH;
+        run.history.reads.has_failed = failed == READS || failed == BOTH;
+        run.history.writes.is_asserted = law_coin();
+        run.history.reads.is_asserted = law_coin();
+
+        const bool is_excused[KINDS] = {[WRITES] = run.history.writes.is_asserted,
+                                        [READS] = run.history.reads.is_asserted,
+                                        [BOTH] = run.history.writes.is_asserted};
+        LAW_IS(is_excused[failed] ? ENDING_ASSERTED : ENDING_NO_EXCUSE, ending_rule_on_workload(&run).excuse);
+    }
+}
+
+Test(ending_served, a_fuzzers_faults_excuse_failures_if_the_healed_cluster_works)
+{
+    while (law_next()) {
+        enum { HINDERED, UNEXPLAINED, ALSO_BROKEN, STAYS_DOWN, SCRIPTED, STORIES } story = law_below(STORIES);
         struct ending_run run = quiet_run();
         struct ending_outcomes *failed = law_coin() ? &run.history.writes : &run.history.reads;
         *failed = (struct ending_outcomes){.has_failed = true,
@@ -116,7 +122,7 @@ Test(ending_served, faults_excuse_failures_if_the_healed_cluster_works)
                                            .is_broken = story == ALSO_BROKEN};
         run.history.has_sent = true;
         run.has_written = story != STAYS_DOWN;
-        run.scenario.is_strict = story == STRICT;
+        run.scenario.is_fuzzer = story != SCRIPTED;
 
         LAW_IS(story == HINDERED ? ENDING_HINDERED : ENDING_NO_EXCUSE, ending_rule_on_workload(&run).excuse);
     }
@@ -142,7 +148,7 @@ Test(ending_served, a_stall_belongs_to_the_progress_checker_if_that_can_run)
     }
 }
 
-Test(ending_served, an_assertion_covers_an_outage_once_half_or_all_of_the_lost_members_are_gone)
+Test(ending_served, only_a_declaration_excuses_a_lost_quorum)
 {
     while (law_next()) {
         enum { OUTAGE, LOSSY, TRIAL, AFTER_FINAL_WRITE, NEVER_FORMED, STORIES } story = law_below(STORIES);
@@ -152,20 +158,8 @@ Test(ending_served, an_assertion_covers_an_outage_once_half_or_all_of_the_lost_m
         run.scenario.is_trial = story == TRIAL;
         run.has_written = story == AFTER_FINAL_WRITE;
         run.has_had_leader = story != NEVER_FORMED;
-        run.member_count = law_between(3, 8);
-
-        /* The members are lost in the order of their numbers, and the assertion follows `seen` of them. */
-        bool is_asserted = false;
-        enum ending_excuse excuse = draw_attitude(&run.scenario, SIM_INTENT_NO_QUORUM, &is_asserted);
-        uint32_t half = (run.member_count + 1) / 2;
-        uint32_t seen = is_asserted ? half : half - 1;
-        uint32_t lost = half + 1;
-        run.history.assertion_count = 1;
-        if (law_coin()) { /* A change of membership took the quorum. */
-            seen = lost = run.history.assertion_count = is_asserted;
-        }
-        run.lost = (1U << lost) - 1;
-        run.history.asserted_lost = (1U << seen) - 1;
+        run.history.writes.has_failed = run.history.writes.is_asserted = law_coin();
+        enum ending_excuse excuse = draw_attitude(&run.scenario, SIM_INTENT_NO_QUORUM);
 
         struct ending_ruling ruling = ending_rule_on_outage(&run);
         LAW_IS(story <= LOSSY ? ENDING_QUORUM_LOST : ENDING_SERVED, ruling.outcome);

@@ -50,7 +50,7 @@ Test(ending_usage, a_workload_that_fails_without_a_cause_is_unused)
         enum {
             INVALID,
             FAILS_ALONE,
-            STRICT,
+            OTHER_ASSERTION,
             FAILS_RARELY,
             FAILS_WITH_ALL,
             ASSERTED,
@@ -68,16 +68,16 @@ Test(ending_usage, a_workload_that_fails_without_a_cause_is_unused)
                 fail(kind, BASE_TIMEOUT, story != FAILS_WITH_ALL);
             }
         }
-        workloads[kind].is_asserted = story == ASSERTED || story == STRICT;
-        usage.run.scenario.is_strict = story == STRICT;
+        workloads[kind].precedes_assertion = story == ASSERTED || story == OTHER_ASSERTION;
+        workloads[kind].outcomes.is_asserted = story == ASSERTED;
         usage.run.scenario.intents = (story == INTENDED) << SIM_INTENT_FAILED_REQUESTS;
         if (story == CUT_SHORT) {
             cut_short(&usage);
         }
 
         struct ending_uses uses = ending_uses_of(&usage);
-        LAW_IS(story <= STRICT ? ENDING_UNUSED : ENDING_EXCUSED, uses.workloads[kind]);
-        LAW_IS(story <= STRICT ? guarantees[row] : 0, uses.due & OPERATIONS);
+        LAW_IS(story <= OTHER_ASSERTION ? ENDING_UNUSED : ENDING_EXCUSED, uses.workloads[kind]);
+        LAW_IS(story <= OTHER_ASSERTION ? guarantees[row] : 0, uses.due & OPERATIONS);
         LAW_IS(ENDING_EXCUSED, uses.writes);
 
         usage.is_fuzzing = true;
@@ -189,7 +189,7 @@ Test(ending_usage, an_unobserved_client_hides_writes_that_nothing_else_checks)
         usage.has_unobserved_client = true;
         usage.are_writes_hidden = story != READ_BACK;
         workloads[ENDING_PUT].was_sent = workloads[ENDING_PUT].outcomes.has_succeeded = story != NO_OWN_WRITE;
-        workloads[ENDING_PUT].is_asserted = story == ASSERTED;
+        workloads[ENDING_PUT].precedes_assertion = story == ASSERTED;
         if (story == CUT_SHORT) {
             cut_short(&usage);
         }

@@ -244,7 +244,7 @@ Test(faults_hindrances, an_effect_outlasts_its_fault_by_the_faults_length, .init
     lose_packets(0, 0);
     cr_assert_eq(effect_end_ns(SIM_BACKOFF_PROGRAM), 200000 * MS);
     cr_assert_eq(effect_end_ns(SIM_BACKOFF_CLIENT), 120000 * MS);
-    cr_assert_eq(effect_end_ns(SIM_BACKOFF_TCP), 0, "the links of this core do not retransmit");
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_TCP), 120000 * MS);
 
     pass(50000 * MS);
     lose_packets(500000, 1000 * MS); /* The list drops the long fault for this one, but not its effect. */
@@ -256,6 +256,19 @@ Test(faults_hindrances, an_effect_outlasts_its_fault_by_the_faults_length, .init
     lose_packets(500000, 1000 * MS);
     lose_packets(0, 0);
     cr_assert_eq(effect_end_ns(SIM_BACKOFF_PROGRAM), 1000 * MS);
+}
+
+Test(faults_hindrances, datagrams_do_not_back_off, .fini = destroy)
+{
+    struct sim_options options;
+    sim_options_init(&options);
+    options.network.is_tcp = false;
+    world = sim_world_new(&options, 1);
+    cr_assert_null(sim_world_boot(world));
+
+    lose_packets(500000, 1000 * MS);
+    lose_packets(0, 0);
+    cr_assert_eq(effect_end_ns(SIM_BACKOFF_TCP), 0);
 }
 
 Test(faults_hindrances, tcp_backs_off_only_if_packets_were_lost)
