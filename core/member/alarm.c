@@ -13,6 +13,7 @@
 #include "core/member/alarm.h"
 
 #include "core/base/hash.h"
+#include "core/member/answers.h"
 #include "core/member/database.h"
 #include "core/member/proposals.h"
 #include "core/member/self.h"
@@ -93,13 +94,21 @@ bool member_quota_has_room(const struct member *member, const struct wire_reques
     return member_database_has_room(member, request_cost(request));
 }
 
-enum base_status member_quota_refusal(struct member *member, const struct wire_request *request)
+bool member_quota_maybe_refuse(struct member *member, uint64_t connection, const struct wire_request *request)
 {
     if (member_quota_has_room(member, request)) {
-        return BASE_OK;
+        return false;
     }
-    member_alarm_raise(member, member->id, MEMBER_ALARM_NO_SPACE);
-    return BASE_NO_SPACE;
+
+    if (is_raised(member, member->id, MEMBER_ALARM_NO_SPACE)) {
+        member_respond(member, connection, request->id, BASE_NO_SPACE, NULL);
+    } else {
+        const struct wire_request alarm = {.kind = WIRE_ALARM,
+                                           .alarm = MEMBER_ALARM_NO_SPACE,
+                                           .member = {.id = member->id}};
+        member_propose_before_refusal(member, connection, request->id, BASE_NO_SPACE, &alarm);
+    }
+    return true;
 }
 
 static void list(struct member *member, struct wire_response *response)

@@ -10,8 +10,10 @@ bool member_alarm_is_on(const struct member *member, enum member_alarm_kind kind
 void member_alarm_raise(struct member *member, raft_id id, enum member_alarm_kind kind);
 /* Must the request be refused, at its place in the log, for an alarm? */
 enum base_status member_alarm_refusal(const struct member *member, const struct wire_request *request);
-/* Or before it goes there, for the quota? Then the alarm is raised. */
-enum base_status member_quota_refusal(struct member *member, const struct wire_request *request);
+/* Refuses a request that exceeds the quota, before it reaches the log. As in etcd, the client is told only after the
+ * alarm is raised. Returns false if the request has room. */
+bool member_quota_maybe_refuse(struct member *member, uint64_t connection,
+                               const struct wire_request *request);
 /* The same, once it is its turn in the log: too late to refuse it. */
 bool member_quota_has_room(const struct member *member, const struct wire_request *request);
 /* Asked for, they are in `response`, borrowed like all results of an entry. */

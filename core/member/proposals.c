@@ -83,6 +83,8 @@ static void answer(struct member *member, const struct member_pending *pending, 
 {
     if (pending->is_forwarded) {
         member_change_answer(member, pending->connection, true, pending->request_id, status);
+    } else if (pending->refusal != BASE_OK) {
+        member_respond(member, pending->connection, pending->request_id, pending->refusal, NULL);
     } else {
         member_respond(member, pending->connection, pending->request_id, status, response);
     }
@@ -155,6 +157,15 @@ bool member_propose(struct member *member, uint64_t connection, const struct wir
 {
     const struct member_pending asker = {.connection = connection, .request_id = request->id};
     return propose(member, &asker, request, is_fenced);
+}
+
+void member_propose_before_refusal(struct member *member, uint64_t connection, uint64_t request_id,
+                                   enum base_status refusal, const struct wire_request *own)
+{
+    const struct member_pending asker = {.connection = connection,
+                                         .request_id = request_id,
+                                         .refusal = refusal};
+    (void)propose(member, &asker, own, false);
 }
 
 bool member_propose_change(struct member *member, uint64_t connection, bool is_forwarded,

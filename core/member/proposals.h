@@ -15,7 +15,10 @@
  * nobody waits. false: refused, and said so. */
 bool member_propose(struct member *member, uint64_t connection, const struct wire_request *request,
                     bool is_fenced);
-/* The same for a change of the membership; its id stands in it already. */
+/* Proposes the member's own request, and then answers the client's request with `refusal`. */
+void member_propose_before_refusal(struct member *member, uint64_t connection, uint64_t request_id,
+                                   enum base_status refusal, const struct wire_request *own);
+/* As member_propose, for a change of the membership; its id stands in it already. */
 bool member_propose_change(struct member *member, uint64_t connection, bool is_forwarded,
                            const struct wire_request *request);
 /* What is said of a proposal that was not applied in time. */

@@ -40,7 +40,9 @@ static void serve_kv(struct member *member, uint64_t connection, const struct wi
 {
     const struct kv_op *op = &request->op;
     enum base_status status = kv_check(op, MEMBER_OPS_MAX);
-    status = status != BASE_OK ? status : member_quota_refusal(member, request);
+    if (status == BASE_OK && member_quota_maybe_refuse(member, connection, request)) {
+        return;
+    }
     if (status != BASE_OK) {
         member_respond(member, connection, request->id, status, NULL);
     } else if (!kv_is_read_only(op)) {
@@ -93,14 +95,13 @@ static enum base_status refusal(const struct member *member, const struct wire_r
 
 static void serve_grant(struct member *member, uint64_t connection, const struct wire_request *request)
 {
-    enum base_status status = request->lease < 0                 ? BASE_INVALID
-                              : request->ttl_s > LEASE_TTL_MAX_S ? BASE_LEASE_TTL_TOO_LARGE
-                                                                 : member_quota_refusal(member, request);
-    if (status != BASE_OK) {
-        member_respond(member, connection, request->id, status, NULL);
-        return;
+    if (request->lease < 0) {
+        member_respond(member, connection, request->id, BASE_INVALID, NULL);
+    } else if (request->ttl_s > LEASE_TTL_MAX_S) {
+        member_respond(member, connection, request->id, BASE_LEASE_TTL_TOO_LARGE, NULL);
+    } else if (!member_quota_maybe_refuse(member, connection, request)) {
+        (void)member_propose(member, connection, request, false);
     }
-    (void)member_propose(member, connection, request, false);
 }
 
 void member_request(struct member *member, uint64_t connection, const struct wire_request *request)

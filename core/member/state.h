@@ -67,15 +67,15 @@ struct member_storage {
     uint32_t held_capacity;
     uint32_t held_first;
     uint32_t held_count;
-    uint64_t ticket_needed;  /* The newest ticket a promise may depend on. */
-    uint64_t ticket_written; /* The newest ticket written, synced or not. */
-    uint64_t ticket_created; /* The new log is there after a crash; 0: it was there before. */
-    raft_index founded_to;   /* The log was created with the entries up to here. */
-    bool is_tick_kept;       /* One came while the loop waited for the disk. */
+    uint64_t ticket_needed;    /* The newest ticket a promise may depend on. */
+    uint64_t ticket_written;   /* The newest ticket written, synced or not. */
+    uint64_t ticket_created;   /* The new log is there after a crash; 0: it was there before. */
+    raft_index founded_to;     /* The log was created with the entries up to here. */
+    bool is_tick_kept;         /* One came while the loop waited for the disk. */
     raft_index started_commit; /* The commit index with which this process started. */
     uint64_t ticket_commit;    /* With it, the commit index of every change that was handed out is durable. */
-    uint64_t commit_sync_ns;   /* When the written commit index needs a sync of its own; 0: a sync covers it. */
-    uint64_t commit_timer_ns;  /* 0: not set. Never later than a commit_sync_ns that is set. */
+    uint64_t commit_sync_ns; /* When the written commit index needs a sync of its own; 0: a sync covers it. */
+    uint64_t commit_timer_ns; /* 0: not set. Never later than a commit_sync_ns that is set. */
 };
 
 /* --- the apply stage --- */
@@ -94,8 +94,9 @@ enum member_pending_state { MEMBER_PENDING_DONE, MEMBER_PENDING_WAITING, MEMBER_
 struct member_pending {
     enum member_pending_state state;
     enum wire_request_kind kind;
-    uint64_t connection; /* 0: the member itself asked. */
-    bool is_forwarded;   /* From a peer: answered as WIRE_CHANGE_ANSWER. */
+    uint64_t connection;      /* 0: the member itself asked. */
+    bool is_forwarded;        /* From a peer: answered as WIRE_CHANGE_ANSWER. */
+    enum base_status refusal; /* Unless BASE_OK, the answer, whatever becomes of the proposal. */
     uint64_t request_id;
     uint64_t began_ns;
     uint64_t deadline_ns;
@@ -239,9 +240,9 @@ struct member_asker {
 };
 
 struct member_database {
-    uint64_t bytes;     /* What the file takes. */
+    uint64_t bytes;          /* What the file takes. */
     uint64_t received_bytes; /* What the leader's took when it sent its latest snapshot. */
-    uint64_t copy_left; /* Of it, for a defragmentation. */
+    uint64_t copy_left;      /* Of it, for a defragmentation. */
     uint32_t asker_count;
     struct member_asker askers[MEMBER_ASKED_MAX]; /* Who wait for the end of it. */
     disk_file file;                               /* 0: its commits cost nothing. */
@@ -317,8 +318,8 @@ struct member_watches {
     uint32_t count;
     uint32_t capacity;
     uint64_t number;
-    uint64_t pass_ns;   /* When those behind are looked at next; 0: none is. */
-    uint64_t notice_ns; /* When notices are due next; 0: nobody wants any. */
+    uint64_t pass_ns;             /* When those behind are looked at next; 0: none is. */
+    uint64_t notice_ns;           /* When notices are due next; 0: nobody wants any. */
     struct member_numbers behind; /* Watches that are or were behind, the least recently served first. */
     struct member_numbers full;   /* Connections on which the last pass had no room for one of them. */
 };
