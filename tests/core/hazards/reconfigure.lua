@@ -75,7 +75,7 @@ scenario "the outgoing half is away" {
     spawn(function() c:change_members { promote = fresh, remove = { first, second } } end)
     eventually(function() return fired end, { within = 10*s })
     local frozen = leader.commit
-    cli:put("a", "1")
+    expect(not cli:put("a", "1"))
     sleep(5*s)
     expect(leader.commit == frozen or not leader.alive, "one half of a joint configuration cannot commit")
     c:heal()
@@ -91,6 +91,7 @@ scenario "the outgoing half goes its own way" {
   seeds = 30,
   cluster = { members = 3, max_learners = 2, election = 500*ms, heartbeat = 50*ms, check_quorum = false },
   network = { tcp = false },
+  intends = { "failed_requests" },
   run = function(c)
     common.settle()
     local fresh = c:change_members { learners = 2 }

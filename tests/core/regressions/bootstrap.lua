@@ -64,6 +64,7 @@ scenario "bootstrap: whoever begins anew is of no cluster before it has found on
   tags = { "bootstrap" }, seeds = 2,
   cluster = { members = 3 },
   network = { tcp = false },
+  intends = { "refused_start" },
   run = function(c)
     c:await_healthy { within = 10*s }
     local m = choose(c:members())

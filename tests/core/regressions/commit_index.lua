@@ -145,6 +145,7 @@ scenario "a founder starts late, as an existing member" {
 scenario "a deposed leader proposes a change beyond one that its successor has committed" {
   seeds = 3, cluster = { check_quorum = false, strict_reconfig = false },
   network = { tcp = false },
+  intends = { "failed_requests" },
   run = function(c)
     c:await_converged()
     local deposed = c:leader()

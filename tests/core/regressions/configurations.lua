@@ -9,6 +9,7 @@ scenario "the leader has the old timeouts and is cut off" {
     c:await_healthy()
     if c:leader() ~= c[3] then expect(c:move_leader(c[3])) end
     sleep(30*s)
+    expect(c:leader() == c[3])
     c:isolate(c[3])
     c:await_leader { other_than = c[3] }
   end,
@@ -31,6 +32,7 @@ scenario "a short lease while one member has longer timeouts" {
 -- Connecting and writing through a follower takes 3.6 s, so some calls must time out.
 scenario "a deadline shorter than the path" {
   seeds = 3, cluster = { heartbeat = 1*s, election = 10*s }, network = { tcp = false, latency = 450*ms },
+  intends = { "failed_requests" },
   run = function(c)
     c:await_healthy()
     sleep(60*s)
@@ -101,6 +103,7 @@ scenario "a backup with a short lease is restored under a longer timeout" {
 
 scenario "a ping timeout shorter than the round trip" {
   seeds = 3, cluster = { heartbeat = 500*ms, election = 5*s }, network = { tcp = false, latency = 100*ms },
+  intends = { "failed_requests" },
   run = function(c)
     local cli = c:client { keepalive = { every = 1*s, least = 1*s, timeout = 100*ms }, reconnect = 1*s }
     for _ = 1, 20 do
@@ -113,6 +116,7 @@ scenario "a ping timeout shorter than the round trip" {
 scenario "a run ends with a minute of queued requests" {
   seeds = 2, cluster = { members = 1, election = 300*ms }, cpu = { request = 50*ms },
   network = { tcp = false },
+  intends = { "failed_requests" },
   run = function(c)
     c:await_healthy()
     c:load { rate = 300 }
@@ -123,6 +127,7 @@ scenario "a run ends with a minute of queued requests" {
 scenario "clients saturate a slow CPU" {
   seeds = 3, cpu = { request = 50*ms, message = 2*ms, entry = 5*ms },
   network = { tcp = false },
+  intends = { "failed_requests" },
   run = function(c)
     c:await_healthy()
     sleep(10*s)

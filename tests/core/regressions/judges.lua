@@ -173,6 +173,7 @@ scenario "judges: whoever has stood in vain may keep its callers waiting, with a
   tags = { "judges" }, seeds = 5,
   cluster = { members = 3, backoff = 8, pre_vote = false, check_quorum = false, heartbeat = 100*ms, election = 1*s },
   network = { tcp = false, latency = { 0.1*ms, 1*ms } },
+  intends = { "failed_requests" },
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local m = c:followers()[1]

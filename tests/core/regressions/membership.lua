@@ -255,6 +255,7 @@ scenario "membership: a learner that has slept does not say who is a member" {
   tags = { "membership" }, seeds = 10,
   cluster = { members = 1, max_learners = 2 },
   network = { tcp = false },
+  intends = { "no_quorum", "refused_start" },
   run = function(c)
     c:await_healthy { within = 10*s }
     local first, learner = c[1], c:add_member { learner = true, within = 30*s }

@@ -100,9 +100,10 @@ scenario "snapshot: over a link that brings a piece in ten seconds" {
 }
 
 -- Whoever takes a snapshot in needs as long as its disk does, and is not sent another.
+-- Store commits are free here, because on so slow a disk they would keep the apply behind for good.
 scenario "snapshot: slow to take in" {
   tags = { "snapshot", "disk" }, seeds = 10,
-  cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10 },
+  cluster = { members = 3, snapshot_entries = 50, catchup_entries = 10, commit_interval = 0 },
   network = { tcp = false },
   run = function(c)
     local behind, announced = return_behind(c, 300, 1*KiB, 20), 0

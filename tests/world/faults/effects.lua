@@ -88,7 +88,7 @@ end
 
 -- --- machines ---
 
-case("only the latest fault of a machine repairs it", {}, function(c, _, m)
+case("only the latest fault of a machine repairs it", { intends = { "idle_fault" } }, function(c, _, m)
   local first = c:inject("pause", { on = m })
   expect(not c:inject("pause", { on = m }) and not c:inject("stop", { on = m }))
   m:resume()
