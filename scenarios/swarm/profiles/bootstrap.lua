@@ -150,6 +150,7 @@ end
 local function oversubscribe(c, world)
   local size, refused, members = #c - random(1, #c // 2), {}, {}
   c:network { latency = { 0, world.cluster.election / 20 }, loss = 0, corrupt = 0 }
+  c:declare { intends = { "refused_start" } }
   c:bootstrap { discovery = "crowded", size = size }
   eventually(function()
     refused, members = {}, {}

@@ -160,7 +160,7 @@ local function request_deadlines(swarm)
   end
   sleep(E + 2*s) -- The lease is now overdue but cannot be revoked.
   for _, call in ipairs { "keepalive", "ttl", "revoke" } do
-    spawn(function() return lease and lease[call](lease) end)
+    if lease then spawn(function() lease[call](lease) end) end
   end
   for _, call in ipairs { { "put", "frozen", "x" }, { "get", "frozen" }, { "grant", 60 }, { "members" } } do
     cli:async(table.unpack(call))
