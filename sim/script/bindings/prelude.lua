@@ -39,6 +39,8 @@ end
 
 ---@type table<string, integer> Attempts and holders with the same lease share a key.
 local key_users = {}
+---@type table<string, boolean> An attempt has won the lock too late, so the key's last user must delete it.
+local is_won_late = {}
 
 ---Takes a cancelled attempt out of the queue, as etcd's client does. A revocation also stops a put that is in flight.
 ---@type fun(cli: faultline.client, key: string|false, own_lease: faultline.lease|false)
@@ -70,13 +72,17 @@ function client.lock(cli, name, options)
   end)
   local revision, err = native.lock(cli, name, lease, time_left(deadline, options.within))
   if revision and is_past(deadline) then
-    if key_users[key] == 1 then cli:delete(key) end
+    is_won_late[key] = true
     revision, err = false, native.failure("timeout")
   end
   if revision then revision, err = hold(cli, name, lease, revision) end
   native.on_cancel(nil)
   if not revision then
     key_users[key] = key_users[key] - 1
+    if is_won_late[key] and key_users[key] == 0 then
+      is_won_late[key] = nil
+      cli:delete(key)
+    end
     if not options.lease then lease:auto(false) end
     return false, err
   end

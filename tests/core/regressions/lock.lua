@@ -54,3 +54,26 @@ scenario "lock: who gives up leaves no key in the way of others" {
     expect(z:lock("door", { within = 1*s }), "no abandoned waiter blocks the lock")
   end,
 }
+
+-- On a slow disk, one attempt gives up while the other wins the lock after its deadline.
+scenario "lock: an attempt that wins too late leaves no key, although another shared it" {
+  tags = { "lock" }, seeds = 10,
+  cluster = { members = 3 },
+  network = { tcp = false }, disk = { sync = { 10*ms, 40*ms } },
+  run = function(c)
+    c:await_healthy()
+    local holder, waiter = c:client(), c:client()
+    local lease = waiter:grant(600)
+    for round = 1, 10 do
+      local name = "door" .. round
+      local held = holder:lock(name)
+      local first = waiter:async("lock", name, { lease = lease, within = 300*ms })
+      local second = waiter:async("lock", name, { lease = lease, within = 360*ms })
+      sleep(random(250*ms, 350*ms))
+      expect(holder:unlock(held))
+      local early, late = first:await(), second:await()
+      if early or late then expect(waiter:unlock(early or late)) end
+      expect(holder:lock(name, { within = 5*s }), "no abandoned waiter blocks the lock")
+    end
+  end,
+}
