@@ -89,7 +89,10 @@ Test(ending_fate, a_scenario_may_cause_a_refused_or_endless_start)
             [PLAIN] = ENDING_REFUSAL_UNEXPLAINED,
             [INTENDS] = ENDING_REFUSAL_INTENDED,
         };
-        LAW_IS(refusals[story], ending_rule_on_refusal(&fate, scenario));
+        fate.has_own_peers = start.has_own_peers;
+        bool is_fuzzers_joiner = scenario.is_fuzzer && touch == PEERS;
+        LAW_IS(is_fuzzers_joiner ? ENDING_NO_OBJECTION : refusals[story],
+               ending_rule_on_refusal(&fate, scenario));
 
         enum ending_delay delay = touch == HOLD ? ENDING_DELAY_BY_HOLD : ENDING_DELAY_UNEXPLAINED;
         if (touch <= URL && start.is_first) { /* A restart ignores these settings. */
@@ -121,6 +124,7 @@ Test(ending_fate, an_exit_that_a_wait_has_met_is_ruled_as_a_refused_start)
         exit.has_left = story == REPLACED || (!exit.follows_damage && law_coin());
 
         struct ending_fate refused = fate_of(REFUSED);
+        exit.has_own_peers = refused.has_own_peers = law_coin();
         LAW_IS(story == UNEXPLAINED ? ending_rule_on_refusal(&refused, scenario) : ENDING_NO_OBJECTION,
                ending_rule_on_exit(exit, scenario));
     }

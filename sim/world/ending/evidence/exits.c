@@ -139,7 +139,8 @@ void sim_exits_meet_wait(struct sim_world *world)
         *met =
             (struct served_exit){.is_met = true,
                                  .life = member->life,
-                                 .facts = {.is_awaited = record_of(member)->is_exit_awaited,
+                                 .facts = {.has_own_peers = member->as_member.boot.has_peers,
+                                           .is_awaited = record_of(member)->is_exit_awaited,
                                            .follows_disk_error = follows_disk_error(member),
                                            .follows_damage = sim_disk_damage(member->disk)->has_corruption}};
         (void)snprintf(met->words, sizeof met->words, "%s", member->exit);

@@ -12,6 +12,7 @@ struct ending_fate served_observe_fate(const struct sim_machine *member)
                                 .is_alive = member->is_alive,
                                 .is_wiped = member->is_wiped,
                                 .was_killed = member->killed_by != SIM_DOOM_NONE,
+                                .has_own_peers = member->as_member.boot.has_peers,
                                 .end = member->end,
                                 .is_removed = served_removal_of(member) == SIM_REMOVED ||
                                               member->as_member.is_left_behind,

@@ -27,9 +27,9 @@ static bool has_own_addresses(struct ending_start start)
            start.has_own_url;
 }
 
-static enum ending_refusal rule_on_loss(struct ending_scenario scenario)
+static enum ending_refusal rule_on_loss(bool has_own_peers, struct ending_scenario scenario)
 {
-    if (scenario.exceeds_tolerance || scenario.is_trial) {
+    if (scenario.exceeds_tolerance || scenario.is_trial || (scenario.is_fuzzer && has_own_peers)) {
         return ENDING_NO_OBJECTION;
     }
     if (ending_intends(scenario, SIM_INTENT_REFUSED_START)) {
@@ -45,7 +45,7 @@ enum ending_refusal ending_rule_on_refusal(const struct ending_fate *fate, struc
     if (!has_refused || ending_comes_back(fate)) {
         return ENDING_NO_OBJECTION;
     }
-    return rule_on_loss(scenario);
+    return rule_on_loss(fate->has_own_peers, scenario);
 }
 
 bool ending_has_ended_itself(const struct ending_fate *fate)
@@ -60,7 +60,7 @@ enum ending_refusal ending_rule_on_exit(struct ending_exit exit, struct ending_s
     if (exit.is_awaited || exit.follows_disk_error || exit.has_supervisor_restarted || is_repaired) {
         return ENDING_NO_OBJECTION;
     }
-    return rule_on_loss(scenario);
+    return rule_on_loss(exit.has_own_peers, scenario);
 }
 
 enum ending_delay ending_rule_on_delay(struct ending_start start, struct ending_scenario scenario)

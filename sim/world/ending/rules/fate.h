@@ -1,7 +1,8 @@
 /* Decides what it means that a member is down, or still starting, at the end of a run.
  *
  * A scenario that means a member to refuse its start declares that. The same goes for any member that ends by itself, if a
- * wait for all live members has then left it out. */
+ * wait for all live members has then left it out. A fuzzer cannot foresee that its changes of membership will outdate a new
+ * member's list of peers, so it declares nothing for such a member. The checker `survival` still examines the exit. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ENDING_RULES_FATE_H
 #define SIM_WORLD_ENDING_RULES_FATE_H
@@ -12,8 +13,9 @@
 struct ending_fate {
     bool has_started, is_alive, is_wiped;
     bool was_killed;
+    bool has_own_peers; /* As every added member has. */
     enum member_end end;
-    bool is_removed; /* The removal was acknowledged. */
+    bool is_removed;                                 /* The removal was acknowledged. */
     bool runs_servers, has_driver, survives_crashes; /* Properties of the target. */
 };
 
@@ -26,6 +28,7 @@ struct ending_start {
 
 /* An exit that such a wait has met. */
 struct ending_exit {
+    bool has_own_peers;
     bool is_awaited;
     bool follows_disk_error;
     bool has_supervisor_restarted;
