@@ -26,6 +26,7 @@ target_sources(faultline_sim PRIVATE
     finding_json.c
     finding_list.c
     findings.c
+    fuzzer_params.c
     heading.c
     ignored.c
     known.c

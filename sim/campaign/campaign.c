@@ -5,13 +5,14 @@
 #include "sim/campaign/confirm.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/exhaust/task.h"
+#include "sim/campaign/fuzzer_params.h"
 #include "sim/campaign/lock_table.h"
 #include "sim/campaign/look.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/modes/pictures.h"
 #include "sim/campaign/night/samples.h"
-#include "sim/campaign/recordings.h"
 #include "sim/campaign/plan.h"
+#include "sim/campaign/recordings.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/stuck.h"
 #include "sim/campaign/time_left.h"
@@ -25,8 +26,8 @@
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/script/run/interim.h"
-#include "sim/world/target/target.h"
 #include "sim/world/memory/heap.h"
+#include "sim/world/target/target.h"
 #include "sim/world/world.h"
 
 #include <inttypes.h>
@@ -558,7 +559,8 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
     }
     bool is_planned = campaign_memory_suffices(&campaign->plan, error) &&
                       exhaust_expand(&campaign->plan, options, seed_ns(options), error) &&
-                      campaign_plan_has_units(&campaign->plan, &options->plan, error);
+                      campaign_plan_has_units(&campaign->plan, &options->plan, error) &&
+                      campaign_fuzzer_params_exist(&campaign->plan, &options->plan, error);
     if (is_planned) {
         campaign_plan_add_retries(&campaign->plan, &options->plan, options->remembered);
     }

@@ -75,11 +75,16 @@ static bool is_in_checkout(const char *path)
     return false;
 }
 
+bool campaign_is_shipped(const char *path)
+{
+    return campaign_short_path(path) != path || is_in_checkout(path);
+}
+
 /* The user can do nothing about the shipped folders, whose files may declare scenarios only for some targets. An editor's
  * definitions are no scenario either. */
 static bool is_ours(const char *path)
 {
-    return campaign_short_path(path) != path || is_in_checkout(path) || sim_ends_with(path, ".d.lua");
+    return campaign_is_shipped(path) || sim_ends_with(path, ".d.lua");
 }
 
 bool campaign_ignore_file(struct campaign_plan *plan, const struct campaign_plan_options *options,

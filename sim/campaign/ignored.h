@@ -7,6 +7,8 @@
 
 #include "sim/campaign/plan.h"
 
+/* Whether the file is in the folder of scenarios that came with this program. */
+bool campaign_is_shipped(const char *path);
 /* For a file of a folder that has declared nothing. Does nothing for a required module, or a file that an option names.
  * Returns false, with a sentence, if nothing could ever use the file. */
 bool campaign_ignore_file(struct campaign_plan *plan, const struct campaign_plan_options *options,

@@ -174,6 +174,20 @@ static struct script_file *file_new(void)
     return file;
 }
 
+static void keep_param_names(struct script_file *file, const struct script_state *state)
+{
+    file->param_names =
+        base_arena_alloc(&file->arena, (state->drawn_count + 1) * sizeof file->param_names[0]);
+    for (uint32_t slot = 0; slot < state->drawn_count; slot++) {
+        file->param_names[file->param_name_count++] = script_keep(&file->arena, state->drawn[slot].name);
+    }
+}
+
+const char *script_param_name_of(const struct script_file *file, uint32_t place)
+{
+    return place < file->param_name_count ? file->param_names[place] : NULL;
+}
+
 /* Evaluate the file's top level; NULL `source`: there is nothing to evaluate. Answers
  * the file, or NULL with the file closed. */
 static struct script_file *read_scenarios(struct script_file *file, struct script_source *source,
@@ -191,6 +205,7 @@ static struct script_file *read_scenarios(struct script_file *file, struct scrip
             (void)snprintf(error, SCRIPT_TEXT_MAX, "%.600s:%" PRIu32 ": \"%s\": expected {…} after the name",
                            source->path, reading.open_line, reading.open_name);
         }
+        keep_param_names(file, state);
         script_state_free(state);
     }
     if (is_good) {

@@ -14,6 +14,8 @@ struct script_file {
     uint32_t capacity;
     struct script_snapshot *snapshots;
     uint32_t snapshot_count;
+    const char **param_names; /* Those that its top level has read. */
+    uint32_t param_name_count;
     bool names_steps; /* Its `regression` has faults to inject. */
 };
 

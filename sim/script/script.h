@@ -170,6 +170,8 @@ struct script_text {
 };
 /* false: there is none in that place. */
 bool script_text_of(const struct script_file *file, uint32_t place, struct script_text *out);
+/* A parameter that the file's top level read when it was opened. Returns NULL after the last one. */
+const char *script_param_name_of(const struct script_file *file, uint32_t place);
 
 /* What the text of a file that has declared nothing amounts to. */
 enum script_file_form {

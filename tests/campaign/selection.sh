@@ -60,6 +60,23 @@ for name in saved.lua.txt SAVED.LUA; do
     rm folder/$name
 done
 
+test_case "a shipped fuzzer refuses an unknown parameter before the first run"
+gives 2 'no script uses the parameter "membrs"; did you mean "members"' fuzz --param membrs=5
+is "the lines of output" 1 "$(wc -l <out)"
+gives 2 'no script uses the parameter "max-inflight"' run swarm/everything.lua --param max-inflight=5
+is "the lines of output" 1 "$(wc -l <out)"
+
+test_case "a shipped fuzzer accepts each parameter that it draws"
+for fuzzer in basics beyond everything walk; do
+    "$faultline" replay swarm/$fuzzer.lua --seed 1 -v | sed -n 's/.* param \([a-z_]*=[^ ]*\)$/--param \1/p' |
+        grep -vE '=(nil|table)$' >drawn
+    has param drawn
+    # The error names the first unknown parameter.
+    command_gives 123 'uses the parameter "last_one"' xargs -a drawn -n 30 \
+        sh -c '"$@" --param last_one=1' sh "$faultline" run swarm/$fuzzer.lua --seed 1
+    is "the other errors" "" "$(grep -v last_one out)"
+done
+
 test_case "a metric without a direction is not judged if it moves either way"
 echo 'scenario "m" { seeds = 10, run = function() record("writes", param("n", 1000) + random(10)) end }' >m.lua
 gives 0 '' run m.lua --db base.db
