@@ -122,7 +122,7 @@ Test(ending_served, a_fuzzers_faults_excuse_failures_if_the_healed_cluster_works
                                            .is_broken = story == ALSO_BROKEN};
         run.history.has_sent = true;
         run.has_written = story != STAYS_DOWN;
-        run.scenario.is_fuzzer = story != SCRIPTED;
+        *(law_coin() ? &run.scenario.is_fuzzer : &run.scenario.is_trial) = story != SCRIPTED;
 
         LAW_IS(story == HINDERED ? ENDING_HINDERED : ENDING_NO_EXCUSE, ending_rule_on_workload(&run).excuse);
     }

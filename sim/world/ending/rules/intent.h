@@ -34,7 +34,7 @@ enum ending_excuse {
     ENDING_INTENDED,
     ENDING_ASSERTED, /* An assertion has tested the result of a failed request. */
     ENDING_PROGRESS_DISABLED,
-    ENDING_HINDERED /* A fuzzer's faults and limits explain the failures. */
+    ENDING_HINDERED /* The faults and limits of a fuzzer, or of --exhaust, explain the failures. */
 };
 
 bool ending_intends(struct ending_scenario scenario, enum sim_intent intent);

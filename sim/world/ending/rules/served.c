@@ -58,7 +58,8 @@ static enum ending_excuse excuse_for_workload(const struct ending_run *run, enum
     }
 
     bool has_worked = run->has_written || (history->was_healthy && !history->writes.has_failed);
-    if (failed->was_hindered && !failed->is_broken && has_worked && run->scenario.is_fuzzer) {
+    bool has_foreign_faults = run->scenario.is_fuzzer || run->scenario.is_trial;
+    if (failed->was_hindered && !failed->is_broken && has_worked && has_foreign_faults) {
         return ENDING_HINDERED;
     }
     return ENDING_NO_EXCUSE;
