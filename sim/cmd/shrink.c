@@ -379,7 +379,7 @@ static int shrink(struct shrinking *shrinking)
 {
     struct campaign_plan plan;
     char error[SCRIPT_TEXT_MAX];
-    shrinking->plan.options.strict = NULL; /* The scenarios that it generates discard results. */
+    shrinking->plan.options.strict = NULL; /* Its candidates say `strict = false`, which must count. */
     shrinking->plan.shrink_ns = shrinking->limit_ns;
     if (!cmd_plan_use_core(&shrinking->plan, "shrink")) {
         return CMD_WRONG;

@@ -11,10 +11,10 @@ local concat, format = table.concat, string.format
 local printer = {}
 
 local LOCALS_MAX = 150 -- Lua allows 200. A larger plan uses globals.
-local DURATIONS = plans.set_of [[during election every freeze heartbeat hold jump latency reconnect stall thread_delay
-  timeout timer within]]
+local DURATIONS = plans.set_of [[during election election_spread every freeze heartbeat hold jump latency reconnect
+  stall sync thread_delay tick timeout timer within]]
 local TAKES_DATA = plans.set_of "app exec http invoke"
-local REPORTS_DEADLINE = plans.set_of "lock elect add_member remove_member change_members"
+local REPORTS_DEADLINE = plans.set_of "lock elect add_member remove_member change_members restore exec"
 local NOUNS = { put = "revision", delete = "revision", get = "value", leases = "ids" }
 
 local CANDIDATE_PRELUDE = [[local function try(step, fn)
@@ -382,11 +382,13 @@ function printer.lines(plan, guards)
   return page.lines
 end
 
+---A candidate has no name. Its durations have no units, so the strict rules must not read it.
 ---@type fun(plan: shrink.plan, lines: string[], name: string?): string
 function printer.scenario(plan, lines, name)
+  local options = name and plan.options or plans.with_field(plan.options, "strict", false)
   local parts = { format("scenario %s {", (format("%q", name or "shrunk"):gsub("\\\n", " "))) }
-  for i, key in ipairs(plan.options.keys) do
-    table.insert(parts, format("  %s = %s,", key, lua_text.value(plans.map(plan.options.items[i], with_units))))
+  for i, key in ipairs(options.keys) do
+    table.insert(parts, format("  %s = %s,", key, lua_text.value(plans.map(options.items[i], with_units))))
   end
 
   table.insert(parts, "  run = function(c)")

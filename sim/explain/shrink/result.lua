@@ -15,6 +15,7 @@ local OF_MESSAGES = plans.set_of "campaign drop duplicate hold"
 
 ---@type shrink.guards
 local guards = { refused = {}, skipped = {}, late = {} }
+local is_refused_by_strict_rules = false
 
 ---@type fun(plan: shrink.plan, seeds: integer[]): shrink.score
 local function learn_guards(plan, seeds)
@@ -27,20 +28,24 @@ local function learn_guards(plan, seeds)
   return score
 end
 
----Only the bug may cause an election, reach a point, or give a fault something to hit. A fixed build must hold without.
+---Only the bug may cause an election, reach a point, give a fault something to hit, or let a request or a start succeed.
+---A fixed build must hold without.
 ---@type fun(plan: shrink.plan): shrink.plan
 local function with_intents(plan)
-  local is_needed, has_acted = {}, false
+  local is_needed, has_acted, has_client = {}, false, false
   for _, step in ipairs(plan.steps) do
     if has_acted and (plans.is_wait(step) or step.method == "await_converged") then is_needed.expired_wait = true end
     if step.point or (step.method == "inject" and OF_MESSAGES[step.args[1]]) then is_needed.idle_trigger = true end
     if step.is_fault then is_needed.idle_fault = true end
+    if step.method == "start" then is_needed.refused_start = true end
+    has_client = has_client or step.method == "client" or step.method == "load"
     has_acted = has_acted or not plans.is_wait(step)
   end
+  is_needed.failed_requests = has_client and is_needed.idle_fault
 
   local names = { table.unpack((plans.field(plan.options, "intends") or plans.list()).items) }
   for _, name in ipairs(names) do is_needed[name] = nil end
-  for _, name in ipairs { "expired_wait", "idle_fault", "idle_trigger" } do
+  for _, name in ipairs { "expired_wait", "failed_requests", "idle_fault", "idle_trigger", "refused_start" } do
     if is_needed[name] then table.insert(names, name) end
   end
   local intents = names[1] and plans.list(table.unpack(names))
@@ -59,6 +64,9 @@ end
 ---@type fun(plan: shrink.plan): string
 local function text_of(plan)
   local declared = with_enough_time(with_intents(plan))
+  if is_refused_by_strict_rules then
+    declared = plans.with(declared, { options = plans.with_field(declared.options, "strict", false) })
+  end
   return printer.scenario(declared, printer.lines(plan, guards), "shrunk: " .. host.name)
 end
 
@@ -90,7 +98,14 @@ local function confirm(plan)
   if not plan then return nil end
   host.ignore_time(true)
   learn_guards(plan, { host.seed })
-  return (candidate_runs.confirm(text_of(plan)))
+  local run = candidate_runs.confirm(text_of(plan))
+  if run or is_refused_by_strict_rules then return run end
+
+  -- The text has values where the script had expressions, so a rule may take data for a duration without a unit.
+  is_refused_by_strict_rules = true
+  run = candidate_runs.confirm(text_of(plan))
+  is_refused_by_strict_rules = run ~= nil
+  return run
 end
 
 ---Guards change no run that could do without them, so the seeds that reveal the need for one still count as unused.

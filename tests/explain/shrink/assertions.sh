@@ -23,7 +23,7 @@ holds_after() {
     gives 0 '1 held' run results/fixed.lua --seeds 5 --jobs 1
 }
 
-write() { echo "scenario 'case' { strict = true, ${2:-} run = function(c) $1 end }" >case.lua; }
+write() { echo "scenario 'case' { ${2:-} run = function(c) $1 end }" >case.lua; }
 
 for name in sick-leader ttl keeps-leader failover-time; do
     test_case "$name holds once its setting is corrected"

@@ -62,7 +62,7 @@ on sound 2 'small.lua:.*assertion: found a number'
 shrinks 'expect(false, "the state survives")' 'state lost'
 
 test_case "a file of 0.11.0 names no assertion, but one must run"
-write_case 'c:app { "counter" }:on("^issued (%d+)", function(_, n) expect(tonumber(n) > 0) end) sleep(1)' 'strict = true,'
+write_case 'c:app { "counter" }:on("^issued (%d+)", function(_, n) expect(tonumber(n) > 0) end) sleep(1)'
 echo 'regression { seeds = 3 }' | cat - case.lua >small.lua
 on sound 0 '1 held'
 on other-line 3 'no run reached the assertion'

@@ -1,5 +1,5 @@
 -- The flaw is lease_checkpoint = false. With true, the scenario holds.
-scenario "a failover does not restart a long lease" { strict = true,
+scenario "a failover does not restart a long lease" {
   cluster = { lease_checkpoint = false }, run = function(c)
   c:await_healthy()
   local old = c:leader()
