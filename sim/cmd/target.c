@@ -383,7 +383,7 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
         return false;
     }
     if (config.unknown[0] != '\0') {
-        fprintf(stderr, "faultline %s: warning: %s: etcd 3.4 to 3.7 does not read %s\n", command,
+        fprintf(stderr, "faultline %s: warning: %s: etcd 3.4 to 3.7 does not read %s as written\n", command,
                 plan->options.server_config, config.unknown);
     }
     if (config.invalid[0] != '\0') {

@@ -38,6 +38,7 @@ reads 0 'another failure: n1 had an alarm' full.log
 echo 'May 26 06:59:12 a etcd[9]: failed to apply request "put:<>" with response "" took (4ms) to execute, err is etcdserver: no space' >old.log
 reads 1 'reached the quota' old.log
 line 1 warn 'failed to apply request' '"request":"key:etcdserver: no space","error":"lease not found"' >key.log
+line 2 info 'saved snapshot' >>key.log
 reads 0 'incidents in the logs: none' key.log
 
 test_case "certificates that stay rejected, but not a client's mistake or a health check"

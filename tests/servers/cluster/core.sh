@@ -84,6 +84,9 @@ has 'refuse the value of snapshot-count (line 3)'
 sed -i 's/many/1000/' etcd.yml # A broken cluster gets no table.
 table 0 ', 4 members' --server-config etcd.yml --filter 'leader loses'
 has '^The leader loses power  *0\.[2-9] s'
+echo 'unsafe-no-fsync: true' >>etcd.yml
+table 1 'A setting endangers your cluster' --server-config etcd.yml --filter 'leader loses'
+gives 2 'with unsafe-no-fsync, .* A core cannot model that' run idle.lua --server-config etcd.yml
 
 test_case "a /metrics page, also as PowerShell saves it"
 describe 'metrics = param("page", "metrics.txt")'

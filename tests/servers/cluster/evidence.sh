@@ -59,6 +59,8 @@ test_case "an excerpt needs a line that shows work, and a start more than a lead
 line 5 warn 'the moon is full' >excerpt.log
 reads 3 'No line shows.*excerpt.log:1: "the moon is full"' excerpt.log
 compacts 9 100 >>excerpt.log
+reads 3 'neither a write nor the state of the alarms' excerpt.log
+compacts 10 200 >>excerpt.log
 reads 0 '1 warning like excerpt.log:1: "the moon is full"' excerpt.log
 { started n1 a1 && line 900 warn 'the moon is full'; } >filtered.log
 reads 3 'No line shows that n1 has served' filtered.log

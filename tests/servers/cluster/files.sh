@@ -83,7 +83,7 @@ metric median_write_latency 0.085 0.1
 test_case "one slow disk slows writes only while its member leads"
 quiet 0 'fsync of m3: 151 ms' --cluster d.lua --param page=one-slow.txt
 metric 'latency with the leader at m1' 0.005 0.03
-metric 'latency with the leader at m3' 0.12 0.4
+metric 'latency with the leader at m3' 0.3 0.6 # The log's sync, and the two of a commit.
 
 test_case "the page's quota applies"
 quiet 0 'quota 8 GiB' --cluster d.lua --param page=large.txt
@@ -103,7 +103,7 @@ test_case "a description can give members their own disks and distances"
 describe 'disk = { sync = { p50 = 2*ms, p99 = 9*ms, p999 = 50*ms, max = 0.5 }, member = { [2] = { sync = 80*ms } } },
     network = { rtt = { within = 1*ms, between = 2*ms, ["m1-m3"] = 30*ms } }'
 quiet 0 'fsync of the others: 2 ms (p99 9 ms, longest 500 ms)' --cluster d.lua
-metric 'latency with the leader at m2' 0.08 0.2
+metric 'latency with the leader at m2' 0.16 0.32
 echo 'scenario "a" { seeds = 1, disk = { sync = 1*ms }, run = function(c)
   c:await_healthy()
   local cli = c:client { endpoints = c[2] }

@@ -103,7 +103,7 @@ test_case "distributions' files"
 for file in rke2-first-server.yaml rke2-data-dir.yaml kubespray-host.yml; do
     stalls 0 'election timeout 5 s' --cluster config/$file
 done
-has 'warning: .* does not apply election-timeout (line 3)'
+has 'warning: .* does not read election-timeout (line 3) as written'
 stalls 0 'election timeout 4 s quota 8 GiB' --cluster config/joined.yaml
 stalls 2 'config.yaml.d/50-etcd.yaml has further settings' --cluster config/drop-in/config.yaml
 awk 1 config/drop-in/config.yaml config/drop-in/config.yaml.d/* >all.yaml

@@ -114,7 +114,7 @@ refuses '2: max-wals: etcd .* invalid value "many"' \
     "kind: Pod\\nspec: {containers: [{command: [etcd, --max-wals=\$(N)], env: [{name: N, value: many}]}]}"
 refuses '1: found no setting' '# Comment'
 configured 2 'absent: No such file' absent
-gives 3 'a core does not apply quota-backend-bytes (line 9)' run case.lua --server-config etcd.env
+gives 3 'does not read snapshot-cuont (line 15)' run case.lua --server-config etcd.env
 
 echo "case: kubeadm's pod survives a power loss, but not without syncs"
 set -- run "$root/scenarios/servers/claims" --claim several.at-once --jobs 1

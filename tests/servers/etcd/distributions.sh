@@ -39,7 +39,7 @@ refuses() {
 
 test_case "a core gets the user's timeouts"
 on_core k3s.yaml 0.5 4
-has 'does not apply max-txn-ops (line 10), snapshot-cuont (line 12);'
+has 'does not read snapshot-cuont (line 12) as written'
 on_core kubeadm-v1beta3.yaml 0.2 2.4
 on_core kubeadm-v1beta4.yaml 0.3 3
 on_core talos.yaml 0.1 6
@@ -95,7 +95,7 @@ refuses '1: found a Kubernetes JoinConfiguration' 'kind: JoinConfiguration\ntoke
 refuses '2: found a Kubernetes object of another kind' 'cluster-init: true\nkind: K10SECRET::server:SECRET'
 
 test_case "a file from which nothing is taken is refused"
-refuses '1: found no setting that a core applies' 'replicaCount: 3\nauth: {password: SECRET}'
+refuses '1: found no setting that etcd 3.4 to 3.7 reads' 'replicaCount: 3\nauth: {password: SECRET}'
 on_etcd 2 'bad:1: found no setting that etcd reads' run case.lua --server-config bad
 has_no_secret out
 
