@@ -41,7 +41,7 @@
 ---@field quorums? swarm.quorums
 ---@field kinds? swarm.path_state what a driver's recoveries must keep
 ---@field project? faultline.project if the members are services
----@field has_recovered? boolean the etcd fuzzer needs no further write
+---@field has_recovered? boolean the faults are over: no further write is needed, and no stopped member restarts
 ---@field adds_only_learners? boolean
 ---@field operations? episodes.state of the etcd fuzzer's workloads that repeat operations
 ---@field is_drill? boolean random faults are suspended

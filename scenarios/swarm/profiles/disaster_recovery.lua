@@ -234,6 +234,7 @@ function disaster.run(c, world)
   end
   local ids = {}
   for _, m in ipairs(c:members()) do ids[#ids + 1] = m.member_id end
+  swarm.has_recovered = true -- A member that is still stopping must not restart on its wiped disk.
   local survivors = destroy_quorum(c, world)
   sleep(2*s)
   local is_forced = #survivors > 0 and random(2) == 1
