@@ -107,8 +107,12 @@ mutated() {
     (cd "$root" && PATH="$work:$PATH" && eval "$2") >"$work/$1" 2>&1 || status=$?
 }
 
+# Repeated --seeds and --seed add up, so a campaign's own must go before another replaces it.
+without_seeds() { echo "$1" | sed 's/ --seeds* [0-9.]*//g'; }
+
 detects() {
-    mutated run.log "faultline run $1 ${seeds:+--seeds $seeds} --jobs $jobs --fail-fast $extra"
+    [ -z "$seeds" ] || set -- "$(without_seeds "$1") --seeds $seeds"
+    mutated run.log "faultline run $1 --jobs $jobs --fail-fast $extra"
     [ "$status" = 1 ]
 }
 
@@ -119,6 +123,7 @@ detects_in_budget() {
     scenarios/swarm/*)
         budget=$(echo "$1" | sed -n 's/.*--seeds \([0-9]*\).*/\1/p')
         [ "${budget:-0}" -ge 3000 ] || budget=3000
+        set -- "$(without_seeds "$1")" "$2"
         if [ -n "$2" ] && [ "$2" -le "$budget" ] && detects "$1 --seed $2" && find_replay_line; then return; fi
         set -- "$1 --seeds $budget"
         ;;
