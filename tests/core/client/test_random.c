@@ -8,7 +8,14 @@
 
 #include <stdlib.h>
 
-enum { SEEDS = 300, STEPS = 400, ENDPOINTS = 3, CALLS_MAX = STEPS + 1, HEARD_MAX = 4096 };
+enum {
+    SEEDS = 300,
+    STEPS = 400,
+    ENDPOINTS = 3,
+    CALLS_MAX = STEPS + 1,
+    HEARD_MAX = 4096,
+    CONNECTIONS_MAX = 4096
+};
 
 #define TIMEOUT_NS UINT64_C(5000000000)
 
@@ -33,6 +40,7 @@ struct world {
     uint64_t due_ns;
     uint64_t connections[ENDPOINTS]; /* The newest of each. */
     uint64_t newest_connection;
+    bool is_draining[CONNECTIONS_MAX]; /* The endpoint has said GOODBYE, and the client has not yet. */
     uint32_t heard_count;
     uint32_t call_count;
     struct heard heard[HEARD_MAX];
@@ -69,9 +77,15 @@ static void on_send(void *context, uint32_t endpoint, uint64_t connection, const
         cr_assert_eq(connection, ++world->newest_connection);
         world->connections[endpoint] = connection;
     }
-    cr_assert_eq(connection, world->connections[endpoint], "speaks over a connection that is not open");
+    cr_assert_lt(connection, CONNECTIONS_MAX);
+    bool is_draining = world->is_draining[connection];
+    cr_assert(connection == world->connections[endpoint] || is_draining,
+              "speaks over a connection that is not open");
     if (message->kind == WIRE_GOODBYE) {
-        world->connections[endpoint] = 0;
+        world->is_draining[connection] = false;
+        if (connection == world->connections[endpoint]) {
+            world->connections[endpoint] = 0;
+        }
     }
     if (message->kind != WIRE_REQUEST) {
         return;
@@ -79,6 +93,7 @@ static void on_send(void *context, uint32_t endpoint, uint64_t connection, const
     if (message->request.kind == WIRE_KV) {
         struct call *call = &world->calls[message->request.op.revision];
         cr_assert(!call->is_done);
+        cr_assert(!is_draining, "begins a call after GOODBYE");
         call->sent_count++;
         cr_assert(!call->is_write || call->sent_count == 1);
     }
@@ -189,6 +204,7 @@ static void say(struct world *world, enum wire_kind kind)
     if (connection > 0 && kind == WIRE_GOODBYE && below(world, 2) == 0) {
         client_reset(world->client, world->now_ns, endpoint, connection);
     } else {
+        world->is_draining[connection] |= kind == WIRE_GOODBYE;
         client_receive(world->client, world->now_ns, endpoint, connection, &message);
     }
 }

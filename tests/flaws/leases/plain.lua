@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Plain scenarios for driver.lua. None has an assertion about a lease's end: that is the checker's job.
 local function define(name, run)
-  scenario(name) { strict = true, seeds = 1, run = function(c)
+  scenario(name) { seeds = 1, run = function(c)
     c:await_healthy()
     run(c, c:client { timeout = 2*s })
   end }

@@ -9,7 +9,7 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 . "$root/tests/helpers.sh"
 "$2" -o counter "$root/tests/scenarios/swarm/counter.c"
 cat >counter.lua <<'LUA'
-scenario "numbers" { strict = true, run = function(c)
+scenario "numbers" { run = function(c)
   local last, is_spared = 0, param("spared", false)
   local app = c:app { "counter", param("mode", "ok"), "/data", fuzz = not is_spared }
   app:on("^issued (%d+)", function(_, number)

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- A large database stays in its mapping across a restart. A move gives the member a new kernel, which cannot use that.
-scenario "a large database survives restarts" { strict = true, data = 6*MiB, run = function(c)
+scenario "a large database survives restarts" { data = 6*MiB, run = function(c)
   c:await_healthy()
   local member = c:followers()[1]
   for round, restart in ipairs {

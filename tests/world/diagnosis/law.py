@@ -34,7 +34,7 @@ PROBES = [
     ("", 'other:put("k", "{n}")', 'expect(cli:get("k") == "never")'),
     ("", 'other:put("k", "{n}")', 'expect(cli:get("k", { serializable = true }) == "never")'),
     ("", "", 'expect(c:leader() == "nobody")'),
-    ("", "", 'expect(c[1].role == "none")'),
+    ("", "", 'expect(c[1].role == "learner")'),
     ("", "", "expect(c[2].term == 0)"),
     ('local lease = cli:grant(4*s) lease:auto(true) cli:put("k", "leased", { lease = lease })', "",
      'expect(other:get("k") == "never")'),

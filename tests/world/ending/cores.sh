@@ -15,12 +15,12 @@ runs 3 'no request succeeded' 'sleep(4*s) c:client():get("k", { rev = 99 }) c:cl
 runs 0 '1 held' "$served"
 lacks 'left out'
 
-test_case "nor are the reads of c:await_healthy, so a strict test of refused reads needs an intent"
+test_case "nor are the reads of c:await_healthy, so a test of refused reads needs an intent"
 runs 3 'no request succeeded' 'c:await_healthy() c:client():get("k", { rev = 99 })'
 runs 3 'no write succeeded' 'c:await_healthy() expect(c:leader()) c:client():put("", "v")'
 for body in 'expect(c:client():get("k", { rev = 99 }) == false)' 'c:isolate(c[1]) c:client { endpoints = 1 }:get("k")'; do
-    runs 3 'no request succeeded' "c:await_healthy() $body" 'strict = true,'
-    runs 0 '1 held' "c:await_healthy() $body" 'strict = true, intends = { "failed_requests" },'
+    runs 3 'no request succeeded' "c:await_healthy() $body"
+    runs 0 '1 held' "c:await_healthy() $body" 'intends = { "failed_requests" },'
     runs 0 '1 held' "c:await_healthy() $body"
 done
 

@@ -26,7 +26,7 @@ target=$*
 verdict() {
     test_case "$2"
     cat >case.lua <<LUA
-scenario "case" { strict = true, ${4:-} run = function(c)
+scenario "case" { ${4:-} run = function(c)
   c:await_healthy()
   local f, cli = c:followers()[1], c:client { endpoints = c:leader() }
   local copy = f:image()
@@ -84,9 +84,8 @@ verdict 0 "the script has stopped the member" 'f:stop() c:await_healthy()'
 verdict 0 "the script has removed the member" 'expect(c:remove_member(f)) sleep(5) c:await_healthy()'
 verdict 0 "the scenario exceeds the tolerance" 'rewind() c:await_healthy()' "tolerance = 'exceeded',"
 
-test_case "without strict, an assertion after the loss waives the rule, as for a refused start"
-sed 's/strict = true, //' "$here/exits/old-folder.lua" >lenient.lua
+test_case "an assertion after the loss does not waive the rule, even with strict = false"
+sed 's/{ run = /{ strict = false, run = /; $i expect(cli:get("k") == "10")' "$here/exits/old-folder.lua" >lenient.lua
+has 'strict = false' lenient.lua
 gives 3 'ended by itself' run lenient.lua --seeds 1
-sed -i '$i expect(cli:get("k") == "10")' lenient.lua
-gives 0 held run lenient.lua --seeds 1
 finish

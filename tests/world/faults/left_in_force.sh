@@ -58,14 +58,14 @@ redeploy rollout snapshot update_member volume_loss" "$(comm -23 table covered |
     runs 0 "$removed: storm" 'c:await_healthy() for _ = 1, 2100 do c[1]:clock { jump = 1*ms } end
         c:network { latency = 3*s } sleep(20*s)'
 
-    test_case "a strict run refuses the cut of a member that is down, however it went down"
+    test_case "a run refuses the cut of a member that is down, however it went down"
     for how in stop crash power_off; do
         runs 3 'had nothing to act on' "c:await_healthy() local m = c:followers()[1] m:$how()
             eventually(function() return not m.alive end) c:isolate(m) sleep(5*s)
-            expect(c:client { endpoints = c:leader() }:put('k', 'v')) c:heal() m:restart()" 'strict = true,'
+            expect(c:client { endpoints = c:leader() }:put('k', 'v')) c:heal() m:restart()"
     done
     runs 0 held "local m = c:await_leader() m:stop() c:isolate(m) sleep(9*s) c:heal() m:restart()
-        expect(c:client():put('k', 'v'))" 'strict = true,'
+        expect(c:client():put('k', 'v'))"
 }
 
 on_etcd_rows() {
@@ -75,7 +75,7 @@ on_etcd_rows() {
     is_never_blamed 1 --tag etcd --shard "$(shard_of 8)" "$@"
 
     test_case "a limit on the disk's bandwidth begins and ends"
-    echo 'scenario "limit" { strict = true, run = function(c)
+    echo 'scenario "limit" { run = function(c)
       local leader = c:await_leader()
       local cli = c:client { endpoints = leader }
       local function time() local began = now() expect(cli:put("k", ("x"):rep(64*KiB))) return now() - began end

@@ -29,7 +29,7 @@ script "$tie c:heal()"
 on 'stream candidate_never_retries' 0 '1 held' run case.lua
 
 test_case "only a fault among its own members excuses such a majority"
-script "$tie c:cut(b, pivot) expect(select(2, c:turn { b, pivot }) == 'abandoned')"
+script "$tie c:cut(b, pivot) expect(select(2, c:turn { b, pivot }) == 'abandoned')" 'intends = { "failed_requests" },'
 on stream 0 'not audited: .*because of the fault cut' run case.lua
 script "$tie c:cut(a, pivot) a:crash() c:turn { b, pivot }"
 on 'stream candidate_never_retries' 1 'serves no write' run case.lua

@@ -68,7 +68,7 @@ has 'm.  *accepts a read$'
 test_case "a row does not call an unlearned reply a refusal"
 script 'c:isolate(a)
 local write = c:client { endpoints = a, timeout = 20 * E }:async("put", "k", "lost")
-sleep(6 * E) c:heal() write:await()'
+sleep(6 * E) c:heal() expect(not write:await())'
 on 'silent scrambled' 0 'm.  *role  *gives an unlearned reply to a write$' replay case.lua --seed 1 -v
 
 test_case "an idle election shows two leaders in one term, with or without a declared pattern"

@@ -9,6 +9,7 @@ scenario "a quiet cluster" { run = write }
 scenario "faults remain for the healing" { run = function(c)
   write(c)
   c:isolate(c:await_leader())
+  sleep(100*ms)
   c[2]:crash()
   c[3]:disk { sync = 50*ms }
   sleep(3*s)
@@ -42,7 +43,7 @@ scenario "no write succeeds" { run = function(c)
   c:client():put("", "v")
 end }
 
-scenario "a restore loses a write" { run = function(c)
+scenario "a restore drops a write" { run = function(c)
   write(c)
   c:await_converged()
   local backup = c:backup(c[1])

@@ -20,7 +20,7 @@ end
 
 function kinds.point(is_used)
   return { run = function(c)
-    at(is_used and "send MsgApp" or "send MsgSnap", { nth = 1 }, function() end)
+    at(is_used and "send MsgApp" or "send MsgSnap", { nth = 1 }, function(m) m:slow(2) end)
     expect(c:client():put("k", "v"))
   end }
 end
@@ -72,7 +72,7 @@ function kinds.assertion(is_used)
 end
 
 function kinds.sometimes(is_used)
-  return { run = function() sometimes("it happens", is_used) end }
+  return { seeds = 2, run = function() sometimes("it happens", is_used) end }
 end
 
 -- Only some seeds fire this point, so a shard may have none of them.
@@ -95,7 +95,7 @@ end
 -- A single member sends no message, so only the other point of the grid can fire the injection point.
 local function declare_grid(name, is_used)
   local options = kinds.point(is_used)
-  options.strict, options.grid = true, { members = { 1, 3 } }
+  options.grid = { members = { 1, 3 } }
   options.cluster = function(p) return { members = p.members } end
   experiment(name)(options)
 end
@@ -107,8 +107,6 @@ for name in param("cases", ""):gmatch "[^,]+" do
   elseif kind == "grid" then
     declare_grid(name, use == "used")
   else
-    local options = kinds[kind](use == "used")
-    options.strict = true
-    scenario(name)(options)
+    scenario(name)(kinds[kind](use == "used"))
   end
 end

@@ -1,5 +1,4 @@
 scenario "a backlog leaves at the restored bandwidth" {
-  strict = true,
   network = { tcp = true, bandwidth = 100*MiB },
   run = function(c)
     c:await_healthy()
