@@ -77,7 +77,7 @@ for _, n in ipairs { 3, 5, 7 } do
       c:await_leader { within = 10*s }
       common.load(c)
       sleep(1*s)
-      local victim, how = choose(c:followers()), choose { "crash", "pause" }
+      local victim, how = choose(c:followers()), choose_in_turn { "crash", "pause" }
       local clients = {}
       for _, m in ipairs(c:members()) do
         clients[m] = c:client { endpoints = { m }, timeout = 3*s }

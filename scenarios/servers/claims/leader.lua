@@ -199,6 +199,7 @@ scenario "the leader's disk stalls" {
   run = function(c)
     local old = common.settle(c)
     local client = common.client_of(c, old)
+    expect(client:put("k", "before"))
     old:disk { stall = 30 * math.max(E, 1*s) }
     client:async("put", "k", "v")
     local stalled = now()
