@@ -148,7 +148,7 @@ gives 3 '^ *see faultline help verdicts#an-input-was-not-used$' run point.lua --
 has 'correct its point or options'
 scenario endless 'while true do sleep(0) end' >endless.lua
 remedy the-run-took-too-long run endless.lua --seeds 1 --seed-time 200ms
-scenario wiped 'c:await_healthy() local m = c:followers()[1] m:crash() m:wipe() m:restart() sleep(5*s)' 'strict = true,' >wiped.lua
+scenario wiped 'c:await_healthy() local m = c:followers()[1] m:crash() m:wipe() m:restart() sleep(5*s)' >wiped.lua
 remedy a-member-refused-to-start run wiped.lua --seeds 1
 has 'what to do: .*c:replace_member'
 scenario idle 'c:await_leader()' >idle.lua

@@ -97,7 +97,7 @@ gives 1 'never true' run never.lua
 gives 0 '^scenario "never true"' replay last
 
 test_case "so does one that leaves a strict scenario not judged"
-echo 'scenario "few" { strict = true, run = function(c) expect(c:await_leader()); sometimes("late", now() > 1000*s) end }' >few.lua
+echo 'scenario "few" { run = function(c) expect(c:await_leader()); sometimes("late", now() > 1000*s) end }' >few.lua
 gives 3 'true in no run' run few.lua --seeds 3 --jobs 1
 gives 0 '^scenario "few"' replay last
 

@@ -32,9 +32,9 @@ unset GITHUB_ACTIONS
 has '^::error .*%0Afaultline replay bound.lua --seed 2 --scenario failover$'
 has '^  faultline replay bound.lua --seed 2 --scenario failover$' bound.xml
 
-test_case "an option is refused, warned of or replaced as its row says"
-gives 2 '--checks: found "liveness", expected one' run steps.lua --checks safety --checks liveness
-gives 0 'warning: --filter has 2 values' run steps.lua --seeds 1 --filter none --filter put
+test_case "a repeated option is refused or adds up, as its row says"
+gives 2 '--checks: found a second value' run steps.lua --checks safety --checks liveness
+gives 2 '--filter: no scenario matches "none"' run steps.lua --seeds 1 --filter none --filter put
 gives 0 '(2 seeds)' run steps.lua --seeds 1 --seeds 2
 lacks warning
 

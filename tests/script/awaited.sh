@@ -8,17 +8,17 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../helpers.sh"
 discarded='the task returned false, but its result is discarded'
 
-test_case "the statement is an error in a strict scenario, and otherwise a warning"
+test_case "the statement is an error, unless the scenario has strict = false"
 gives 2 "awaited.lua:9: $discarded" run "$here/awaited.lua" --seeds 1
-sed 's/strict = true, //' "$here/awaited.lua" >lenient.lua
-gives 0 "warning: .*$discarded" run lenient.lua --seeds 1
+sed 's/seeds = 20,/& strict = false,/' "$here/awaited.lua" >lenient.lua
+gives 0 '1 held' run lenient.lua --seeds 1
 
 # after STATUS STATEMENTS: they follow the spawn of the task `t`, which returns false.
 after() {
     test_case "$2"
     runs "$1" '' "c:await_healthy()
         local t = spawn(function() sleep(1) return now() < 0 end)
-        $2" 'strict = true,'
+        $2"
     [ "$1" = 0 ] || has "$discarded"
 }
 after 2 'sleep(2) t:await()'
@@ -46,7 +46,7 @@ worker() {
     runs "$1" '' "c:await_healthy()
         local count = 0
         local t = spawn(function() sleep(1) count = count + 1 return false end)
-        $2" 'strict = true,'
+        $2"
     [ "$1" = 0 ] || has "$discarded"
 }
 worker 0 't:await()
@@ -62,7 +62,7 @@ for row in '0 result.succeeded' '2 result.revision == 0'; do
         local result = c:client():txn { compare = { { 'k', 'create', '>', 0 } }, success = { { 'put', 'k', 'v' } } }
         expect(result)
         return ${row#* }
-    end):await()" 'strict = true,'
+    end):await()"
 done
 has "$discarded"
 
@@ -70,5 +70,5 @@ test_case "a true result, no result and a failed request may be discarded"
 runs 0 held "c:await_healthy() expect(c:client():put('k', 'v'))
     spawn(function() return true end):await()
     spawn(function() end):await()
-    spawn(function() return c:client():compact(999) end):await()" "strict = true, intends = { 'failed_requests' },"
+    spawn(function() return c:client():compact(999) end):await()" "intends = { 'failed_requests' },"
 finish

@@ -36,8 +36,9 @@ elif ! diff "$page" "$work/page"; then
     echo "scenarios/manual/reference.md is not what faultline help reference writes: REWRITE=1 sh tests/script/editor.sh PROGRAM"
     failed=1
 fi
+# A client retries a request that was "not sent", so no scenario sees that code.
 sed -n 's/^STATUS([A-Z_]*, "\(.*\)")$/\1/p' "$root/core/base/status.def" | while read -r code; do
-    [ "$code" = ok ] || grep -qF "\`$code\`" "$root/scenarios/manual/client.md" ||
+    [ "$code" = ok ] || [ "$code" = "not sent" ] || grep -qF "\`$code\`" "$root/scenarios/manual/client.md" ||
         echo "scenarios/manual/client.md: error code $code has no row"
 done >"$work/codes"
 [ ! -s "$work/codes" ] || { cat "$work/codes"; failed=1; }

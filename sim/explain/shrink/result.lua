@@ -28,8 +28,8 @@ local function learn_guards(plan, seeds)
   return score
 end
 
----Only the bug may cause an election, reach a point, give a fault something to hit, or let a request or a start succeed.
----A fixed build must hold without.
+---Only the bug may cause an election, reach a point, give a fault something to hit, or let a request or a start
+---succeed. A fixed build must hold without.
 ---@type fun(plan: shrink.plan): shrink.plan
 local function with_intents(plan)
   local is_needed, has_acted, has_client = {}, false, false

@@ -13,7 +13,6 @@ local roles = require "shrink.roles"
 local selection = require "shrink.selection"
 local simplifications = require "shrink.simplifications"
 local candidate_runs = require "shrink.candidate_runs"
-local lua_text = require "tape.lua_text"
 local run_pass, with, SECOND = selection.run_pass, plans.with, plans.SECOND
 
 local SHIFTS, LONG_PLAN, LATE_WRITES = 16, 30, 12

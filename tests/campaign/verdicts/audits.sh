@@ -9,7 +9,7 @@ set -eu
 # strict STATUS PATTERN BODY [OPTIONS]
 strict() {
     write_case "expect(c:client():put('audit', 'on'))
-$3" "strict = true, ${4:-}"
+$3" "${4:-}"
     gives "$1" "$2" run case.lua --seeds 2 --jobs 1
 }
 cut='c:isolate(c:followers()[1]) expect(c:client { endpoints = c:leader() }:put("k", "v"))'

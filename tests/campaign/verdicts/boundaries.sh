@@ -8,14 +8,14 @@ set -eu
 put='expect(c:client():put("k", "v"))'
 
 test_case "an administrative request that a fault has failed is no unused input"
-runs 0 '1 held' "$put local m = c:leader() c:isolate(m) c:client { endpoints = m }:compact(2) c:heal()" 'strict = true,'
+runs 0 '1 held' "$put local m = c:leader() c:isolate(m) c:client { endpoints = m }:compact(2) c:heal()"
 
 test_case "scenarios of one name in two files have their own trends"
 for took in 1 5; do
-    echo "scenario 'same' { seeds = 12, run = function() record('took', param('took$took', $took) + random(9) / 100) end }" >$took.lua
+    echo "scenario 'same' { seeds = 12, run = function() record('took', param('took$took', $took) + random(9) / 100, { better = 'lower' }) end }" >$took.lua
 done
 gives 0 '' run 1.lua 5.lua --db base.db --jobs 1
-gives 1 'higher' run 1.lua 5.lua --param took1=3 --against base.db --max-regression 20 --jobs 1
+gives 1 '1 of 4 compared metrics regressed' run 1.lua 5.lua --param took1=3 --against base.db --max-regression 20 --jobs 1
 gives 2 'max-regression' report base.db --against base.db --max-regression %
 
 test_case "a sweep needs no fault"
@@ -37,16 +37,16 @@ burst='local leader = c:await_leader() local client = c:client { endpoints = lea
     client:put("k", "v") c:cut(client, leader) spawn(function() sleep(1*s) c:heal() end) client:put("k", "v")
     local before = leader.commit
     c:cut(leader, client) for _ = 1, 8 do client:async("put", "k", "v") end sleep(100*ms) c:heal()'
-runs 0 '1 held' "$burst expect(leader.commit == before + 8)" 'network = { tcp = true },'
+runs 0 '1 held' "$burst expect(leader.commit == before + 8)"
 for fault in loss corrupt; do
-    runs 0 '1 held' "$burst expect(leader.commit < before + 8)" "network = { tcp = true, $fault = 1*ppm },"
+    runs 0 '1 held' "$burst expect(leader.commit < before + 8)" "network = { $fault = 1*ppm },"
 done
 
 test_case "reordering alone is a fault"
 runs 0 '^faults injected: .*bad_link' "c:network { reorder = 0.5 } $put"
 
 test_case "a paused member cannot be paused again"
-runs 0 '1 held' "$put assert(c:inject('pause', { on = c[1] })) expect(not c:inject('pause', { on = c[1] }))"
+runs 0 '1 held' "$put assert(c:inject('pause', { on = c[1] })) expect(not c:inject('pause', { on = c[1] })) sleep(1*s)"
 
 test_case "-v shows the metrics behind a measurement's figures"
 runs 0 '1 held' 'c:measure_failure(function() c:await_leader():crash() end)'
@@ -70,7 +70,7 @@ gives 1 '' run case.lua --core ./paxos.so --html page.html
 has 'No run diagram: this page has none for an external core' page.html
 
 test_case "a workload that sends nothing is unused"
-runs 3 'generated request' "$put c:workload('transactions', {}):stop()" 'strict = true,'
+runs 3 'generated request' "$put c:workload('transactions', {}):stop()"
 test_case "a load's longest latency is exact, so that a bound just below it fails"
 write_case 'c:await_leader()
 local load = c:load { rate = 50, mix = { put = 1 }, record = "latency" }

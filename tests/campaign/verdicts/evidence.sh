@@ -8,7 +8,7 @@ set -eu
 
 # strictly STATUS PATTERN BODY [OPTIONS [PRELUDE]]: the body begins in line 3.
 strictly() {
-    printf '%s\nscenario "s" { strict = true, seeds = 8, %s run = function(c)\n%s\nend }\n' "${5:-}" "${4:-}" "$3" >s.lua
+    printf '%s\nscenario "s" { seeds = 8, %s run = function(c)\n%s\nend }\n' "${5:-}" "${4:-}" "$3" >s.lua
     gives "$1" "$2" run s.lua --jobs 1
 }
 
@@ -70,7 +70,7 @@ strictly 3 'any assertion' 'at("role:leader", function() if #c == 9 then expect(
   c:await_leader()' "$intent"
 
 test_case "a wrapper's assertion counts"
-echo 'scenario "s" { strict = true, seeds = 2, run = require("lib").wrap(function(c) expect(c:leader()) end) }' >s.lua
+echo 'scenario "s" { seeds = 2, run = require("lib").wrap(function(c) expect(c:leader()) end) }' >s.lua
 gives 3 '(the first is at s.lua:1)' run s.lua
 gives 0 '1 held' run s.lua --param reach=true
 

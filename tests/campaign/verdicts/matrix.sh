@@ -25,7 +25,7 @@ echo 'return { cluster = { members = 3 } }' >cluster.lua
 
 # inputs NAME BODY: NAME.lua has a scenario with that body, and NAME-sweep.lua an experiment. `mode` is a parameter.
 inputs() {
-    body="strict = true, limit = 10*min, run = function(c) local mode = param('mode', 'sound'); $2; record('end', now()) end"
+    body="limit = 10*min, run = function(c) local mode = param('mode', 'sound'); $2; record('end', now()) end"
     echo "scenario '$1' { $body }" >"$1.lua"
     echo "experiment '$1' { grid = { x = { 1 } }, $body }" >"$1-sweep.lua"
 }

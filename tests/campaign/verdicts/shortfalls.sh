@@ -70,7 +70,7 @@ gives 0 '' run case.lua
 
 test_case "the divisor of a ratio is demanded too"
 cat >ratio.lua <<'LUA'
-experiment "ratio" { strict = true, seeds = 4, grid = { n = { 1, 2 } },
+experiment "ratio" { seeds = 4, grid = { n = { 1, 2 } },
   expect = { { of = "a_time", stat = "mean", where = { n = 2 }, over = { n = 1 }, max = 2 } },
   run = function(c, p) c:await_healthy() expect(c:client():compact(1))
     if p.n == 2 or c:seed() % 2 == 0 or c:client():compact(999) then record("a_time", 1) end end }
@@ -107,7 +107,7 @@ gives 1 '^durability: acknowledged write lost' run case.lua --checks durability
 gives 0 '' run case.lua --checks durability --param lie=false
 
 test_case "a claim's false result is a mistake, but not its failed request"
-options='strict = true, claims = { "leader.elected" },'
+options='claims = { "leader.elected" },'
 write_case 'c:await_healthy(); claim("leader.elected", function() return now() < 0 end)' "$options"
 gives 2 "case.lua:2: the claim's function returned false" run case.lua
 write_case 'c:await_healthy(); claim("leader.elected", function() return c:client():compact(999) end)' \
@@ -115,10 +115,10 @@ write_case 'c:await_healthy(); claim("leader.elected", function() return c:clien
 gives 0 '' run case.lua
 
 test_case "a background task must see its condition once"
-write_case 'spawn({ background = true }, function() eventually(function() return now() > 9*s end) end); sleep(5*s)' 'strict = true,'
+write_case 'spawn({ background = true }, function() eventually(function() return now() > 9*s end) end); sleep(5*s)'
 gives 2 'case.lua:2: eventually: run returned before' run case.lua
 write_case 'spawn({ background = true }, function()
-  for n = 1, 9 do eventually(function() return now() > n * 3*s end) end end); sleep(5*s)' 'strict = true,'
+  for n = 1, 9 do eventually(function() return now() > n * 3*s end) end end); sleep(5*s)'
 gives 0 '' run case.lua
 
 test_case "a load's failed requests are demanded too, but not one that is just in flight"
@@ -222,7 +222,7 @@ gives 0 '2 do not apply' run case.lua --verify
 
 demand --until-sure
 experiment() {
-    echo "experiment 'case' { strict = true, seeds = 4, grid = { n = { 1 } }, expect = { { stat = 'max', of = 'a', max = 1 } },
+    echo "experiment 'case' { seeds = 4, grid = { n = { 1 } }, expect = { { stat = 'max', of = 'a', max = 1 } },
         run = function(c) c:await_healthy(); if $1 then record('a', 0.5) end end }" >case.lua
 }
 experiment 'c:seed() == 0'

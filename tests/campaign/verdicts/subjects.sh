@@ -34,20 +34,19 @@ END
 
 test_case "an axis that nothing reads"
 for body in '' 'first(p)' 'local q = p; first(q)' 'c:members()'; do
-    grid 3 'nothing reads the axis "members" of "e"' 'strict = true,' "$body"
+    grid 3 'nothing reads the axis "members" of "e"' '' "$body"
 done
-grid 0 '^warning: nothing reads the axis "members" of "e"$' '' ''
-grid 0 '2 held' 'strict = true, intends = { "ignored_option" },' ''
+grid 0 '2 held' 'intends = { "ignored_option" },' ''
 
 test_case "each way to read an axis"
 for body in 'second(p)' 'local q = p; second(q)' 'for _ in pairs(p) do end' 'record("m", p["mem" .. "bers"])' 'second(({ p })[1])'; do
-    grid 0 '2 held' 'strict = true,' "$body"
+    grid 0 '2 held' '' "$body"
 done
-grid 0 '2 held' 'strict = true, cluster = function(point) return { members = point.members } end,' ''
+grid 0 '2 held' 'cluster = function(point) return { members = point.members } end,' ''
 
 test_case "a member of the built-in core that never joins is an exemption"
 write_case 'c:bootstrap { token = "prod", member = { [3] = { token = param("token", "prod") } } }
-    expect(c:client { endpoints = c:await_leader() }:put("k", "v"))' 'strict = true, cluster = { start = "none" },'
+    expect(c:client { endpoints = c:await_leader() }:put("k", "v"))' 'cluster = { start = "none" },'
 gives 0 'could not fully check .*: the final reads left out a member that was not in a serving cluster .*m3 in' run case.lua --param token=other
 gives 0 '1 held' run case.lua
 lacks 'could not fully check'

@@ -10,7 +10,7 @@ set -eu
 verdict() {
     write_case "local leader, follower = c:await_leader(), c:followers()[1]
 $2
-expect(c:client { endpoints = leader }:put('k', 'v')) sleep(1*s)" "strict = true, ${3:-}"
+expect(c:client { endpoints = leader }:put('k', 'v')) sleep(1*s)" "${3:-}"
     gives "$1" '' run case.lua --seeds 3 --jobs 1
 }
 
@@ -62,7 +62,7 @@ late='local leader, cli = c:await_leader(), c:client()
 expect(cli:put("k", "v")) sleep(1*s)
 at("before:sync", { member = leader, nth = 1 }, function(m) m:power_off() end)
 expect(cli:get("k") == "v")'
-write_case "$late" 'strict = true,'
+write_case "$late"
 gives 3 "fired only after Faultline's own final write" run case.lua --seeds 3 --jobs 1
 write_case "$late" ''
 gives 0 '1 held' run case.lua --seeds 3 --jobs 1

@@ -9,7 +9,7 @@ requires sqlite3
 
 # write FILE NAME BODY [OPTIONS]
 write() {
-    printf 'scenario "%s" { strict = true, seeds = 10, cluster = { members = 1 }, %s run = function(c)\n%s\nend }\n' \
+    printf 'scenario "%s" { seeds = 10, cluster = { members = 1 }, %s run = function(c)\n%s\nend }\n' \
         "$2" "${4:-}" "$3" >"scenarios/$1.lua"
 }
 remembered() { sed 1d faultline-night/nightly.memory | cut -f 1 | xargs; }

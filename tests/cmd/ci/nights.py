@@ -75,7 +75,7 @@ class Project:
             if "bug" in fault.kind and not fault.is_fixed else ""
             for slot, fault in enumerate(self.faults)
         ]
-        head = "strict = true, seeds = 8, cluster = { members = 1 }"
+        head = "seeds = 8, cluster = { members = 1 }"
         begin = 'run = function(c) local seed = param("offset", 1000000) + c:seed()'
         Path("scenarios/bugs.lua").write_text(
             f'scenario "bugs" {{ {head}, {begin} expect(seed > 0)\n' + "\n".join(bugs) + "\nend }\n")

@@ -13,7 +13,7 @@ runs 0 'not audited: any step' 'c:audit()' 'checks = { progress = false },'
 runs 0 'not audited: any step' 'c:audit()' 'tolerance = "exceeded",'
 
 test_case "only a strict scenario must complete an audit that it ignores"
-small='strict = true, cluster = { members = 1 },' write='expect(c:client():put("k", "v"))'
+small='cluster = { members = 1 },' write='expect(c:client():put("k", "v"))'
 audit='c:audit { steps = { "minority" } }'
 runs 3 'no run completed the audit' "$write $audit" "$small"
 runs 0 '1 held' "$write expect(not $audit)" "$small"

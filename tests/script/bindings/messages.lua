@@ -4,7 +4,7 @@ local function settled(c)
   return c:leader(), table.unpack(c:followers())
 end
 
-scenario "a drop takes only its own messages" { strict = true, run = function(c)
+scenario "a drop takes only its own messages" { run = function(c)
   local leader, behind, other = settled(c)
   local drop = c:inject("drop", { type = { "MsgApp", "MsgSnap" }, to = behind })
   expect(c:client { endpoints = leader }:put("k", "v"))
@@ -14,7 +14,7 @@ scenario "a drop takes only its own messages" { strict = true, run = function(c)
   eventually(function() return behind.revision == 2 end)
 end }
 
-scenario "a held message outlasts its sender and a cut" { strict = true, run = function(c)
+scenario "a held message outlasts its sender and a cut" { run = function(c)
   local leader, behind = settled(c)
   local index = behind.last_index
   local hold = c:inject("hold", { type = "MsgApp", where = function(message) return message.to == behind end })
@@ -28,7 +28,7 @@ scenario "a held message outlasts its sender and a cut" { strict = true, run = f
   eventually(function() return behind.last_index > index end, { within = E / 10 })
 end }
 
-scenario "a duplicate arrives twice" { strict = true, run = function(c)
+scenario "a duplicate arrives twice" { run = function(c)
   local leader, follower = settled(c)
   c:cut(leader, follower) -- Nothing stays in flight.
   sleep(1*ms)
@@ -44,7 +44,7 @@ scenario "a duplicate arrives twice" { strict = true, run = function(c)
 end }
 
 for _, pre_vote in ipairs { true, false } do
-  scenario("the chosen member leads next, pre_vote " .. tostring(pre_vote)) { strict = true,
+  scenario("the chosen member leads next, pre_vote " .. tostring(pre_vote)) {
     cluster = { members = 5, pre_vote = pre_vote },
     run = function(c)
       local leader = settled(c)
@@ -69,7 +69,7 @@ scenario "random faults of messages raise no alarm" { run = function(c)
   end
 end }
 
-scenario "a copy arrives late" { strict = true, run = function(c)
+scenario "a copy arrives late" { run = function(c)
   c:await_converged()
   local follower, copied_at, held_at = c:followers()[1], nil, nil
   c:inject("duplicate", { to = follower, times = 1, where = function() copied_at = now() return true end })

@@ -1,4 +1,4 @@
-scenario "a stopped cluster is restored" { strict = true, run = function(c)
+scenario "a stopped cluster is restored" { run = function(c)
   c:await_healthy()
   expect(c:client():put("k", "v"))
   c:await_converged()

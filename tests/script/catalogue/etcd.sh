@@ -116,7 +116,7 @@ on_etcd 0 '1 known' run "$here/two-causes.lua" --seed "$seed" --known shipped
 
 test_case "a lost write that is planted beside that known bug is new"
 cp "$here/planted.lua" .
-sed 's/^scenario /require("planted").scenario /; s/strict = true,//' "$here/two-causes.lua" >case.lua
+sed 's/^scenario /require("planted").scenario /' "$here/two-causes.lua" >case.lua
 on_etcd 1 '^new findings' run case.lua --seed "$seed" --known shipped
 has 'also broke a rule: commit: read index without a quorum'
 

@@ -9,14 +9,12 @@ set -eu
 test_case "an option that no external core gets"
 on_adapter 3 'the option "election_spread" of .* has no effect' spread.lua --seeds 1
 sweeps 0 '2 held' spread.lua --seeds 1
-sed '/strict/d' spread.lua >lenient.lua
-on_adapter 0 'warning: this target ignores the option "election_spread"' lenient.lua --seeds 1
-sed 's/strict = true,/& intends = { "ignored_option" },/' spread.lua >intended.lua
+sed '/^experiment /s/{/& intends = { "ignored_option" },/' spread.lua >intended.lua
 on_adapter 0 '2 held' intended.lua --seeds 1
 
-test_case "a strict scenario keeps its status, also with the option of a restart"
+test_case "a scenario keeps its status, also with the option of a restart"
 body='c:await_healthy() c[1]:crash() c[1]:restart { backoff = 2 } expect(c:client():put("k", "v"))'
-for kind in scenario experiment; do echo "$kind 'x' { strict = true, seeds = 1, run = function(c) $body end }" >$kind.lua; done
+for kind in scenario experiment; do echo "$kind 'x' { seeds = 1, run = function(c) $body end }" >$kind.lua; done
 gives 0 'warning: this target ignores the option "backoff"' run scenario.lua --core "$adapter"
 on_adapter 3 'the option "backoff"' experiment.lua
 
@@ -29,11 +27,11 @@ test_case "an option that the adapter gets and ignores"
 on_adapter 3 '"pre_vote" .* identical' prevote.lua --db flat.db
 gives 3 '' report flat.db -o flat.html
 on_adapter 0 '1 held' prevote.lua --filter false
-sed '/strict/d' prevote.lua >lenient.lua
-on_adapter 0 'warning: the runs are identical for all values of the option "pre_vote"' lenient.lua
+sed '/^experiment /s/{/& intends = { "ignored_option" },/' prevote.lua >intended.lua
+on_adapter 0 '2 held' intended.lua
 
 test_case "args make a variant an axis, of which only some values and rows need to matter"
-sed 's/seeds = 4/seeds = 1, strict = true/; s/{ 3, 5 }/{ 3, 4 }, factor = { "1", "01", "3" }/
+sed 's/seeds = 4/seeds = 1/; s/{ 3, 5 }/{ 3, 4 }, factor = { "1", "01", "3" }/
     s/members = p.members/&, args = { p.members == 3 and p.factor or "1" }/' failover.lua >variant.lua
 on_adapter 3 '"args" .* identical' variant.lua --filter members=3
 sed -i 's/start\["election_ns"\]/& * int(start["options"] or 1)/' raft.py

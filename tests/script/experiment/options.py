@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """options.py PROGRAM TARGET ARGUMENT…: a target does with each option what option_support.def says.
 
-Each option is set in a strict experiment and in a lenient one. An ignored option must also leave the run unchanged.
+Each option is set in a plain experiment, and in one that intends to have it ignored. An ignored option must also leave the run unchanged.
 The target "builtin" checks that the table is complete, and that the manual has it; REWRITE=1 updates the manual.
 """
 import json
@@ -30,7 +30,7 @@ VALUES = dict(item.split("=") for item in """
     compaction_batch=5 tls=true client_tls=true peer_tls=true auth=true
     auth_token='jwt' auth_ttl=1*min start='none' date='2026-02-28' memory=1*GiB
     network.latency=3*ms network.loss=0.01 network.duplicate=0.3 network.reorder=0.3 network.corrupt=0.001
-    network.bandwidth=1*MiB network.queue=100 network.window=100 network.mtu=1500 network.tcp=true network.read_timeout=1*s
+    network.bandwidth=1*MiB network.queue=100 network.window=100 network.mtu=1500 network.tcp=false network.read_timeout=1*s
     disk.write=1*ms disk.sync=5*ms disk.bandwidth=10*MiB disk.log_apart=true clock.drift=0.001
     cpu=2 cpu.message=1*ms cpu.entry=1*ms cpu.request=1*ms data=64*KiB""".split())
 
@@ -87,8 +87,6 @@ def check_manual(table):
 
 def options_text(name, target):
     tables = {"cluster": ["members = 1"] if target == "etcd" and name != "members" else []}
-    if name == "network.read_timeout":
-        tables["network"] = ["tcp = true"]
     if name.startswith("auth_") and target == "etcd":
         tables["cluster"].append("auth = true")
     if name == "lease_checkpoint" and target == "etcd":
@@ -108,10 +106,10 @@ def support_of(row, target):
     return {"PASSES": "TAKES", "ALWAYS": "TAKES", "IF_READ": "IGNORES", "IF_ABLE": "IGNORES", "NEEDS": "REFUSES"}.get(cell, cell)
 
 
-def sweep(command, target, names, is_strict):
+def sweep(command, target, names, declaration=""):
     text = RUN % str(target in ("programs", "native")).lower()
     for name in names:
-        text += f'experiment "{name}" {{ seeds = 1, strict = {str(is_strict).lower()}, {options_text(name, target)}run = run }}\n'
+        text += f'experiment "{name}" {{ seeds = 1, {declaration}{options_text(name, target)}run = run }}\n'
     Path("all.lua").write_text(text)
     done = subprocess.run([*command, "all.lua", "--jobs", "1", "--json", "all.json"], capture_output=True, text=True)
     assert done.returncode in (0, 1, 3), done.stdout + done.stderr
@@ -137,23 +135,23 @@ def main(program, target, *arguments):
     command = [program, "sweep", *arguments]
     supports = {name: support_of(row, target) for name, row in table.items()}
     ignored = [name for name in table if supports[name] in ("IGNORES", "UNJUDGED")]
-    strict = sweep(command, target, table, True)
-    lenient = sweep(command, target, ["nothing", *ignored], False)
+    plain = sweep(command, target, table)
+    intended = sweep(command, target, ["nothing", *ignored], 'intends = { "ignored_option" }, ')
 
     wrong = []
     for name, support in supports.items():
-        found = outcome_of(strict[name], name)
+        found = outcome_of(plain[name], name)
         allowed = [{"TAKES": "held", "REFUSES": "does not apply"}.get(support, "unused")]
         if target == "etcd" and name in NEWER_FLAGS:
             allowed.append("does not apply")
         if found not in allowed:
-            wrong.append(f"{name}: {support}, but a strict experiment is {found}")
+            wrong.append(f"{name}: {support}, but a plain experiment is {found}")
 
     for name in ignored:
-        found = outcome_of(lenient[name], name)
-        if found != ("held" if supports[name] != "UNJUDGED" else "unused"):
-            wrong.append(f"{name}: {supports[name]}, but a lenient experiment is {found}")
-        if target != "native" and name not in SET_WAITS and lenient[name]["digest"] != lenient["nothing"]["digest"]:
+        found = outcome_of(intended[name], name)
+        if found != "held":
+            wrong.append(f"{name}: {supports[name]}, but an experiment with the intent is {found}")
+        if target != "native" and name not in SET_WAITS and intended[name]["digest"] != intended["nothing"]["digest"]:
             wrong.append(f"{name}: {supports[name]}, but it changes the run")
 
     print("\n".join(wrong) or f"{len(table)} options agree")

@@ -99,7 +99,7 @@ has ' put "k" = "v" ← ok'
 gives 1 '^expect: after.lua:7: ' run after.lua
 
 test_case "after a failure in a loop, a saved scenario fails in the same way"
-echo 'scenario "loop" { strict = true, run = function(c)
+echo 'scenario "loop" { run = function(c)
   c:await_leader()
   local cli = c:client()
   for i = 1, 3 do

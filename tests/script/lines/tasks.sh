@@ -9,7 +9,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 cp "$here"/newcomer/*.lua .
 
 # strictly STATUS PATTERN BODY
-strictly() { runs "$1" "$2" "c:await_healthy() local cli = c:client() expect(cli:put('k', 'v')) $3" 'strict = true,'; }
+strictly() { runs "$1" "$2" "c:await_healthy() local cli = c:client() expect(cli:put('k', 'v')) $3"; }
 
 test_case "a handle gives the function's results"
 gives 0 '1 held' run handle.lua --seed 1

@@ -7,7 +7,7 @@ set -eu
 . "$(dirname "$0")/common.sh"
 "$2" -o counter "$here/counter.c"
 cat >case.lua <<'END'
-scenario "numbers rise" { strict = true, seeds = 10, run = function(c)
+scenario "numbers rise" { seeds = 10, run = function(c)
   local app, last = c:app { "counter", param("mode", "sound") }, 0
   app:on("^issued (%d+)", function(_, number)
     expect(tonumber(number) > last, "the number rises")

@@ -45,8 +45,8 @@ ends_saying 1 'r.db' run fails-late.lua --seeds 1 --against r.db --db r.db
 ends 0 run holds.lua --seeds 1 --against r.db --db r.db
 
 test_case "a misspelt tag is noticed beside a correct one"
-ends_saying 0 'warning: --tag: no scenario matches "c"' run tagged.lua --seeds 1 --tag b --tag c -q
-ends_saying 2 'no scenario matches "c"' run tagged.lua --seeds 1 --tag c --tag b --strict
+ends_saying 2 'no scenario matches "c"' run tagged.lua --seeds 1 --tag b --tag c -q
+ends_saying 2 'no scenario matches "c"' run tagged.lua --seeds 1 --tag c --tag b
 
 test_case "tags add up, and --strict stays with its campaign"
 ends_saying 1 '2 scenarios: 1 held' run tagged.lua --seeds 1 --tag a --tag b --strict --db tags.db

@@ -3,7 +3,7 @@
 local within = param("within", 1*s)
 
 local function case(name, run)
-  scenario(name) { strict = true, run = function(c)
+  scenario(name) { run = function(c)
     c:await_healthy()
     run(c, c:client())
   end }

@@ -1,5 +1,5 @@
 -- The third member starts late, and its sidecar restores a backup alone (gardener/etcd-backup-restore#864).
-scenario "a late member restores a backup and forms its own cluster" { strict = true, seeds = 10,
+scenario "a late member restores a backup and forms its own cluster" { seeds = 10,
   cluster = { start = "none" },
   run = function(c)
     c:bootstrap { only = { c[1], c[2] } }

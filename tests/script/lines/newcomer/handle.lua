@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "wait for a task" { strict = true, run = function(c)
+scenario "wait for a task" { run = function(c)
   c:await_healthy()
   local task = spawn(function() return c:client():put("k", "v") end)
   expect(task:await())

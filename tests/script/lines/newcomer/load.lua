@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "every write of a load is answered" { strict = true, run = function(c)
+scenario "every write of a load is answered" { run = function(c)
   c:await_healthy()
   local load = c:load { rate = 50, mix = { put = 1 } }
   sleep(1*s)

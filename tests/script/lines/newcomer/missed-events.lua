@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "a watcher on the minority gets what it missed" { strict = true,
+scenario "a watcher on the minority gets what it missed" {
   cluster = { snapshot_entries = 10, catchup_entries = 5, compact_period = 2*s },
   run = function(c)
     c:await_healthy()

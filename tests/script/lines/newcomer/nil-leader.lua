@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "a follower that returns leaves the leader alone" { strict = true,
+scenario "a follower that returns leaves the leader alone" {
   cluster = { pre_vote = false },
   run = function(c)
     c:await_healthy()

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "a member that returns leaves the leader alone" { strict = true,
+scenario "a member that returns leaves the leader alone" {
   cluster = { members = 3, pre_vote = false },
   run = function(c)
     c:await_healthy()

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "an old revision can be read" { strict = true, cluster = { compact_period = 2*s }, run = function(c)
+scenario "an old revision can be read" { cluster = { compact_period = 2*s }, run = function(c)
   c:await_healthy()
   local cli = c:client()
   local first = cli:put("k", "1")

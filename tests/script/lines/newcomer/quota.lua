@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "one member over its quota leaves the others writable" { strict = true,
+scenario "one member over its quota leaves the others writable" {
   cluster = { member = { [3] = { quota = 256*KiB } } },
   run = function(c)
     c:await_healthy()

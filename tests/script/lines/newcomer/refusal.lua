@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "a removed and wiped member starts as existing" { strict = true,
+scenario "a removed and wiped member starts as existing" {
   run = function(c)
     c:await_healthy()
     local m = c:followers()[1]

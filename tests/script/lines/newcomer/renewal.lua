@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "a client of all members keeps its lease" { strict = true, run = function(c)
+scenario "a client of all members keeps its lease" { run = function(c)
   c:await_healthy()
   local owner = c:client()
   local lease = owner:grant(5*s)

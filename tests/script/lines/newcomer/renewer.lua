@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "a renewer keeps its lease through a failover" { strict = true, run = function(c)
+scenario "a renewer keeps its lease through a failover" { run = function(c)
   c:await_healthy()
   local cli, old = c:client { endpoints = c:followers() }, c:leader()
   local lease = cli:grant(10*s)

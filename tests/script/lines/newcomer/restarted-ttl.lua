@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "an abandoned lease ends although members restart in turn" { strict = true,
+scenario "an abandoned lease ends although members restart in turn" {
   run = function(c)
     c:await_healthy()
     local cli = c:client()

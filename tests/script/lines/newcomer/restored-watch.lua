@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "a watcher sees writes after a restore" { strict = true,
+scenario "a watcher sees writes after a restore" {
   run = function(c)
     c:await_healthy()
     local cli = c:client()

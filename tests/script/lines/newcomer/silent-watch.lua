@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
-scenario "a cache follows its key" { strict = true, run = function(c)
+scenario "a cache follows its key" { run = function(c)
   c:await_healthy()
   local follower, cached = c:followers()[1], nil
   local watch = c:client { endpoints = follower }:watch("config")
