@@ -29,9 +29,8 @@ metric controllers_on_failed_share 0.33 0.34
 flowing 'Those on a dead machine are lost with it, and are not counted'
 dies 0 'their local member (assumed for kubeadm)' run --cluster first-node.yaml --param members=3
 
-test_case "the table warns where etcd needs a longer TTL than the core"
-gives 0 '^The leader loses power .* 0 %  *[235] s$' run --cluster talos.yaml --filter 'leader loses' --seeds 1
-flowing 'etcd can wait 7 s for a renewal .* choose a TTL of at least 12 s'
+test_case "a TTL must outlast the 7 s for which a renewal waits for a dead leader"
+gives 0 '^The leader loses power .* 0 %  *1[05] s$' run --cluster talos.yaml --filter 'leader loses' --seeds 1
 
 test_case "the API server's own list of members prevails over the distribution"
 printf 'kube-apiserver-arg:\n  - etcd-servers=https://a:2379,https://b:2379\n' >external.yaml

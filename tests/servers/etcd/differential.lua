@@ -10,7 +10,7 @@ local function show(value)
   if type(value) ~= "table" then
     return lease_names[value] or tostring(value):gsub("[^%g ]", string.byte)
   end
-  if value.code then return value.code end
+  if rawget(value, "code") then return value.code end
   local fields = {}
   for name, field in pairs(value) do fields[#fields + 1] = name .. "=" .. show(field) end
   return "{" .. table.concat(fields, " ") .. "}"

@@ -35,5 +35,9 @@ prefer_etcd_3_5() {
     return 1
 }
 
-# write_case BODY [OPTIONS]: a scenario with one member, in case.lua.
-write_case() { echo "scenario 'case' { seeds = 1, cluster = { members = 1, ${2:-} }, run = function(c) $1 end }" >case.lua; }
+# write_case BODY [CLUSTER-OPTIONS [SCENARIO-OPTIONS]]: a scenario in case.lua, by default with one member.
+write_case() {
+    case_cluster="members = 1, ${2:-}"
+    case ${2:-} in members\ =*) case_cluster=$2 ;; esac
+    echo "scenario 'case' { seeds = 1, cluster = { $case_cluster }, ${3:+$3, }run = function(c) $1 end }" >case.lua
+}

@@ -10,7 +10,7 @@ set -eu
 # stands_in STATUS PATTERN OPTIONS: a restore with these options fails.
 stands_in() {
     write_case "c:await_healthy() local backup = c:backup(1) c[1]:crash()
-        expect(not c:restore(backup, { within = 1*s, $3 }))"
+        expect(not c:restore(backup, { within = 1*s, $3 }))" '' 'intends = { "no_quorum" }'
     on_etcd "$1" "$2" run case.lua --jobs 1 --server-binary etcdutl=./tool
 }
 
@@ -29,7 +29,7 @@ stands_in 1 'm1 .*panic: invalid page' 'token = "options-panic", bump_revision =
 write_case 'c:bootstrap { only = { 1 }, member = { { peers = { 1 } } } } c:await_healthy()
     local backup = c:backup(1)
     expect(c:exec({ "mkdir", "-p", "/data/etcd/left" }, { on = c[2] }).status == 0)
-    expect(not c:restore(backup, { members = { 2 }, within = 2*s }))' 'members = 2, start = "none"'
+    expect(not c:restore(backup, { members = { 2 }, within = 2*s }))' 'members = 2, start = "none"' 'intends = { "no_quorum" }'
 on_etcd 0 'which is allowed: .*data directory' run case.lua --jobs 1 --program mkdir
 
 test_case "an etcdctl that cannot restore for this server is the user's error, and no finding"
@@ -37,7 +37,7 @@ mkdir bin
 cp "$etcd" bin/etcd
 "$2" -o bin/new "$here/other_version.c"
 write_case 'c:await_healthy() local backup = c:backup(1) c[1]:crash() c[1]:restart { binary = "new" } c[1]:crash()
-    c:restore(backup, { within = 1*s }) expect(false, "the tool was started")'
+    local _ = c:restore(backup, { within = 1*s }) expect(false, "the tool was started")'
 while read -r version expected pattern; do
     "$2" -o bin/etcdctl "-DETCDCTL=\"$version\"" "$here/other_version.c"
     gives "$expected" "$pattern" run case.lua --jobs 1 --server etcd --server-binary bin/etcd --server-binary new=bin/new
