@@ -81,6 +81,11 @@ _Noreturn void script_class_refuse(lua_State *lua, const struct script_class *cl
     const char *elsewhere = nearest ? NULL : written_elsewhere(own);
     const char *article = class == &script_app_class ? "an" : "a";
     if (script_may_be_caught(lua)) { /* That would hide it. */
+        const char *meant = nearest ? nearest : sim_nearest(name, names, count);
+        if (meant) {
+            script_mistake(lua, "unknown field \"%.60s\" of %s %s, did you mean \"%s\"?", name, article,
+                           class->name, meant);
+        }
         script_mistake(lua, "unknown field \"%.60s\" of %s %s", name, article, class->name);
     }
     if (strcmp(name, "campaign") == 0 && class != &script_client_class) {

@@ -214,6 +214,9 @@ static void lint_assertion(struct script_lint *lint, const struct script_asserti
         script_lint_report(lint, path, call->name->line,
                            "the assertion cannot fail: write expect(condition), or expect = { {…} } "
                            "beside run for a bound");
+    } else if (script_node_has_kind(call->condition, SCRIPT_NODE_STRING) && call->condition->next) {
+        script_lint_report(lint, path, call->name->line,
+                           "the assertion cannot fail: the condition must come before the message");
     } else if (cannot_fail(lint->source->tree, call->condition)) {
         script_lint_report(lint, path, call->name->line,
                            "the assertion cannot fail: its condition is true for any values");
