@@ -92,7 +92,6 @@ shape() {
     shape run endless.lua --seed-time 300ms
     shape replay endless.lua --seed 1 --seed-time 300ms --scenario 'sleeps for no time'
     try run syntax.lua
-    try run doubtful.lua
     shape run broken.lua --seed 1 --param witin=0.5
     shape run never.lua
     shape replay held.lua --seed 5

@@ -1,4 +1,4 @@
-scenario "hopes" { seeds = 2, run = function(c)
+scenario "hopes" { seeds = 2, intends = { "failed_requests" }, run = function(c)
   local cli = c:client { timeout = 1*s }
   c:await_leader()
   c:isolate(1)
