@@ -140,6 +140,8 @@ find_replay_line() {
 
 replays() {
     find_replay_line || return 1
+    # A bound on a statistic is violated by the campaign, and by no single run.
+    if grep -q 'replay the worst run with' "$work/run.log"; then return 0; fi
     mutated replay.log "$line"
     [ "$status" = 1 ]
 }

@@ -21,7 +21,7 @@ end
 
 -- No later entry syncs the write's commit index.
 scenario "a survivor is forced after a blackout of an idle cluster" {
-  seeds = 20,
+  seeds = 20, cluster = { commit_interval = 0 }, -- A store commit would record the applied index too.
   network = { tcp = false },
   run = function(c)
     c:await_healthy()
