@@ -11,7 +11,7 @@ scenario "a member's name stops resolving" {
     expect(connected:put("k", "1"))
     c:dns(leader, false)
     expect(connected:put("k", "2"), "open connections continue")
-    expect(not c:client { endpoints = leader, timeout = 1*s }:get("k"))
+    expect(c:client { endpoints = leader, timeout = 1*s }:get("k") == false)
     expect(c:exec({ "etcdctl", "--endpoints=" .. leader.name .. ":2379", "get", "k" }, { within = 1*s }).status ~= 0)
     m:crash()
     m:restart()

@@ -14,7 +14,7 @@ scenario "an expired certificate goes unnoticed until its member restarts" {
     expect(connected:put("k", "1"))
     sleep(5*s)
     expect(connected:put("k", "2"), "open connections continue")
-    expect(not c:client { endpoints = m, timeout = 1*s }:get("k"), "a new client rejects the certificate")
+    expect(c:client { endpoints = m, timeout = 1*s }:get("k") == false, "a new client rejects the certificate")
 
     m:crash()
     m:restart()
@@ -34,7 +34,7 @@ scenario "members admit only clients with a valid certificate" {
     for _, invalid in ipairs { { trusted = false }, { expires = -2*s }, { starts = 1*hour } } do
       client:certificate(invalid)
       client:disconnect()
-      expect(not client:get("k"))
+      expect(client:get("k") == false)
     end
     client:certificate()
     client:disconnect()
@@ -44,7 +44,7 @@ scenario "members admit only clients with a valid certificate" {
     client:clock { jump = 2*hour }
     c[1]:certificate { expires = 1*hour }
     client:disconnect()
-    expect(not client:get("k"), "the client's own clock decides")
+    expect(client:get("k") == false, "the client's own clock decides")
   end,
 }
 

@@ -196,7 +196,7 @@ given 'a finding names the member that performed a redirected request' 'function
 plays 1 'on m2 found no value .* but m3 had acknowledged' 'local cli = c:client { endpoints = c[1] }; cli:put("k", "w"); cli:get("k")'
 given 'a client can refuse redirects' ''
 plays 0 '1 held' 'local m = c:followers()[1]
-    expect(c:client { endpoints = m }:get("k") and not c:client { endpoints = m, redirects = false }:get("k"))'
+    expect(c:client { endpoints = m }:get("k") and c:client { endpoints = m, redirects = false }:get("k") == false)'
 
 given 'all hooks give all claims but those on leases' 'd.claims = { "leader.elected", "majority.disaster", "bootstrap.anew" }'
 claims 0 '^A majority [a-z ]* .* [45] of 5$' run --json report.json --db results.db

@@ -43,7 +43,7 @@ case("a checked client uses a proxy on a machine of its own", {}, function(c)
   local client = c:client { endpoints = "a1:23790", reconnect = 1*s, timeout = 3*s }
   expect(client:put("k", "v") and client:get("k") == "v")
   app:pause()
-  expect(not client:get("k"))
+  expect(client:get("k") == false)
   expect(c:client():get("k") == "v")
 end)
 

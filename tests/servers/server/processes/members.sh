@@ -50,7 +50,7 @@ gives 3 'needs server processes' run case.lua
 
 # One process ends or stops, and the other runs on.
 plays 0 'faults injected: 1 signal' 'expect(cli:put("k", "v")) m:signal("KILL") sleep(1*ms)
-    expect(m.alive and not cli:get("k") and ticks_on())
+    expect(m.alive and cli:get("k") == false and ticks_on())
     m:restart() sleep(1*s) expect(cli:get("k") == "v")' --verify
 plays 0 '1 held' 'm:signal("TERM", { process = "ticker" }) sleep(1*ms)
     expect(not ticks_on() and cli:put("k", "v") and m:processes()[1] == "kv" and #m:processes() == 1)

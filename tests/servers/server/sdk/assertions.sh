@@ -24,8 +24,8 @@ failed='^expect: .* to keep its assertion: the balance is right'
 
 for way in file folder /usr/lib/libvoidstar.so; do
     asserts 1 "$failed" "c:app { 'program', '$way' }"
-    asserts 1 "$failed" "c:exec({ 'program', '$way' }, { on = c:app { 'program' }, within = 1*s })"
-    asserts 1 "$failed" "c:exec({ 'program', '$way' }, { within = 1*s })"
+    asserts 1 "$failed" "local _ = c:exec({ 'program', '$way' }, { on = c:app { 'program' }, within = 1*s })"
+    asserts 1 "$failed" "local _ = c:exec({ 'program', '$way' }, { within = 1*s })"
     asserts 1 'expected m1 to keep' '' --server-args $way
 done
 for place in /usr/lib /opt/vendor; do
