@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # test: PROGRAM
-# bounds.sh PROGRAM: a bound that lacks some of its values gets a note, a warning or no verdict, in proportion to the cause.
+# bounds.sh PROGRAM: failed requests count in latencies, and a bound that lacks values gets a note or no verdict.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/helpers.sh
@@ -11,10 +11,10 @@ first=${FAULTLINE_LAW_SEED:-1}
 range_count=3
 [ "${FAULTLINE_DEEP:-}" != 1 ] || range_count=20
 
-# scenario METRIC BODY [OPTIONS]: two strict seeds. In the second, `other` is true, and `lost` is a client without a network.
+# scenario METRIC BODY [OPTIONS]: two seeds. In the second, `other` is true, and `lost` is a client without a network.
 scenario() {
     cat >case.lua <<LUA
-scenario "case" { seeds = 2, strict = param("strict", true), ${3:-}
+scenario "case" { seeds = 2, ${3:-}
   expect = { { of = "$1", stat = "max", max = 1 } },
   run = function(c)
     c:await_healthy()
@@ -27,47 +27,35 @@ scenario "case" { seeds = 2, strict = param("strict", true), ${3:-}
 LUA
 }
 
-test_case "a few failed requests give a warning with both numbers"
-gives 0 '^warning: .*mean of latency: only 403[0-9] of 404[0-9] requests have a latency' run "$here/bounds/mean.lua" --seeds 20
-
 test_case "the status of a correct scenario does not depend on its seeds"
 for range in $(seq 0 $((range_count - 1))); do
     seeds=$((first + 10 * range))..$((first + 10 * range + 9))
     gives 0 '2 held' run "$here/bounds/mean.lua" "$here/bounds/conditional.lua" --seeds "$seeds"
 done
 
-test_case "a bound on the count allows an outage, but does not hide it"
-gives 0 '^warning: .*only [0-9]* of [0-9]* requests have a latency.* outage' run "$here/bounds/counted.lua"
-sed 's/, { of = "latency", stat = "count", min = 100 }//' "$here/bounds/counted.lua" >uncounted.lua
-gives 3 'only [0-9]* of [0-9]* requests have a latency.* outage' run uncounted.lua
+test_case "an outage breaks a quantile, whatever the bound on the count"
+gives 1 'p99 of latency: found 1,' run "$here/bounds/counted.lua"
+
+# bound ROW: replaces the bound of case.lua.
+bound() { sed -i "s/stat = .* max = [^ ]*/$1/" case.lua; }
 
 # All members hang for so long that COUNT of the load's 1,000 requests fail.
-for row in 40:0 60:3; do
-    test_case "${row%:*} failed requests of 1,000 give status ${row#*:}"
+for row in 30:0 70:1; do
+    test_case "${row%:*} failed requests of 1,000 give status ${row#*:} for the 95th percentile"
     scenario latency "local load = c:load { rate = 100, timeout = 50*ms, mix = { put = 1 }, record = 'latency' }
         sleep(5) for _, m in ipairs(c:members()) do m:pause() end
         sleep(${row%:*} / 100 + 0.05) for _, m in ipairs(c:members()) do m:resume() end
         sleep(4.95 - ${row%:*} / 100) load:stop()"
-    gives "${row#*:}" 'requests have a latency' run case.lua
+    bound 'stat = "p95", max = 49*ms'
+    gives "${row#*:}" '' run case.lua
 done
 
-closed="local load = c:load { clients = 2, timeout = 1*s, mix = { put = 1 }, record = 'latency' } sleep(3)"
-test_case "an outage of a closed loop has few failed requests, and is still an outage"
-scenario latency "$closed for _, m in ipairs(c:members()) do m:pause() end sleep(3.5) load:stop() sleep(1)"
-gives 3 'the load would have sent about [0-9]* more meanwhile; that is an outage' run case.lua
-gives 0 '^warning: .* outage' run case.lua --param strict=false
-
-test_case "a quantile that its failed requests cannot break holds through that outage, with a warning"
-sed -i 's/stat = "max"/stat = "p90"/' case.lua
-gives 0 '^warning: .* outage' run case.lua
-sed -i 's/stat = "p90"/stat = "mean"/' case.lua
-gives 3 'that is an outage' run case.lua
-
-test_case "one failed request for each client of a closed loop is no outage"
-scenario latency "$closed for _, m in ipairs(c:members()) do m:pause() end sleep(1.1)
-    for _, m in ipairs(c:members()) do m:resume() end sleep(3) load:stop()"
-gives 0 '^warning: .*requests have a latency' run case.lua
-lacks outage
+test_case "an outage of a closed loop has few failed requests, and still breaks a quantile"
+scenario latency "local load = c:load { clients = 2, timeout = 1*s, mix = { put = 1 }, record = 'latency', raw = param('raw', false) }
+    sleep(3) for _, m in ipairs(c:members()) do m:pause() end sleep(3.5) load:stop() sleep(1)"
+bound 'stat = "p90", max = 100*ms'
+gives 1 'p90 of latency' run case.lua
+gives 0 '1 held' run case.lua --param raw=true
 
 test_case "a script may choose not to record"
 gives 0 '^note: .*only 5 of 10 runs have a value$' run "$here/bounds/half.lua" --html half.html

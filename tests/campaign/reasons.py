@@ -18,7 +18,6 @@ FORMATS = ["console", "full", "json", "junit", "tap", "html", "github", "stored"
 WRITE = 'c:await_healthy() expect(c:client():put("k", "v"))'
 STALL = "for _, m in ipairs(c:members()) do m:pause() end"
 BOUND = 'expect = { { of = "a_time", stat = "max", max = 1 } },'
-LATENCY = 'expect = { { of = "latency", stat = "max", max = 0.1 } },'
 
 
 @dataclass
@@ -31,7 +30,6 @@ class Case:
     words: str = ""
     baseline: str = ""  # The words of an earlier campaign, which has written base.db.
     command: str = "run"
-    strict: bool = True
     objection: str = ""  # What a format may say once for the whole campaign instead.
     layouts: tuple = ("console", "full")
 
@@ -43,7 +41,7 @@ def compared(kind, status, sentence, body):
 
 def point(kind, sentence, row, words=""):
     options = f'grid = {{ n = {{ 1 }} }}, expect = {{ {{ of = "a_time", stat = "mean", {row} }} }},'
-    return Case(kind, 0, sentence, 'record("a_time", p.n)', options, words, command="sweep", strict=False)
+    return Case(kind, 0, sentence, 'record("a_time", p.n)', options, words, command="sweep")
 
 
 CASES = [
@@ -54,17 +52,10 @@ CASES = [
     Case("missing metric", 2, 'the metric "a_time" of "case" is never recorded', options=BOUND),
     Case("unused option", 2, 'no script uses the parameter "size"', words="--param size=2"),
     Case("unjudged runs", 3, "no quorum was alive after healing", "for i = 1, 2 do c[i]:crash() c[i]:wipe() end"),
-    Case("unused input", 3, "the injection point never fired in any run", 'at("role:candidate", function() end)'),
-    Case("untrue condition", 3, 'the condition "late" of "case" was true in no run', 'sometimes("late", now() < 0)',
-         words="--seeds 2"),
+    Case("unused input", 3, "the injection point never fired in any run", 'at("role:candidate", function(m) m:crash() end)'),
     Case("no fault", 3, "no fault took effect in any run, so none was tested", command="fuzz", words="--seeds 2"),
-    Case("failed requests", 3, "requests have a latency",
-         f'c:load {{ rate = 50, timeout = 0.2, record = "latency" }} sleep(1) {STALL} sleep(1)', LATENCY),
     Case("missing values", 3, "expect max of a_time: only 2 of 4 runs have a value",
          f'if c:seed() > 2 then {STALL} end if c:client {{ timeout = 1 }}:get("k") then record("a_time", 1) end', BOUND),
-    Case("failed requests", 0, "requests have a latency",
-         'c:load { rate = 50, timeout = 0.2, record = "latency" } sleep(5) c:leader():pause() sleep(0.15)',
-         LATENCY.replace("0.1", "0.05")),
     Case("unrecorded values", 0, "only 2 of 4 runs have a value", 'if c:seed() > 2 then record("a_time", 1) end', BOUND),
     Case("negative durations", 3, "4 of 4 durations are negative", 'record("a_time", -1)', BOUND),
     Case("open gaps", 3, "only 0 of 1 gaps had ended",
@@ -72,7 +63,7 @@ CASES = [
          'expect = { { of = "write_gap", stat = "max", max = 60 } },', "--seeds 1"),
     Case("unfinished steps", 3, "cut the script short",
          'local m = c:leader() c:explore(m) expect(c:client { endpoints = m }:put("k", "w")) c:explore(false)',
-         words="--exhaust crash --seeds 1", strict=False),
+         words="--exhaust crash --seeds 1"),
     Case("untested subject", 0, "snapshots not tested: there was no compaction",
          'not_tested("snapshots", "there was no compaction")'),
     Case("not applicable", 3, "it needs a larger cluster", 'not_applicable("it needs a larger cluster")'),
@@ -81,12 +72,12 @@ CASES = [
     point("known deviation", "of a slow disk", 'max = 0.5, parts = "of a slow disk"'),
     Case("idle checker", 3, "that checker had something to examine in 0 of 4 runs", words="--checks lease"),
     Case("excused input", 1, "the injection point never fired in any run",
-         'at("role:candidate", function() end) sleep(1) expect(c:seed() > 1)', layouts=("full",)),
+         'at("role:candidate", function(m) m:crash() end) sleep(1) expect(c:seed() > 1)', layouts=("full",)),
     Case("excused parameter", 1, 'no script uses the parameter "size"', "expect(c:seed() > 1)", words="--param size=2"),
     Case("ignored input", 0, 'the experiment "other" was ignored', "end } experiment 'other' { grid = { n = { 1 } }, run = function()"),
     Case("missing seeds", 3, "the campaign ended before all seeds had run",
          words="--time 1us", objection="the campaign was stopped by --time after 0 runs"),
-    compared("guessed direction", 0, "fell from 2 to 1", 'record("puts", param("now", false) and 1 or 2)'),
+    compared("missing direction", 3, "went from 2 to 1", 'record("puts", param("now", false) and 1 or 2)'),
     compared("undecided metric", 3, "in too few runs to rule out chance",
              'if c:seed() < 3 then record("a_time", param("now", false) and 2 or 1) end'),
     compared("regression", 1, "regressed by more than", 'record("a_time", param("now", false) and 2 or 1)'),
@@ -112,7 +103,7 @@ def texts_in(value):
 def reports_of(case, folder):
     """Returns the statuses of the commands, and the plain text of each format."""
     head = "experiment" if case.command == "sweep" else "scenario"
-    (folder / "case.lua").write_text(f'{head} "case" {{ strict = {str(case.strict).lower()}, seeds = 4, {case.options}\n'
+    (folder / "case.lua").write_text(f'{head} "case" {{ seeds = 4, {case.options}\n'
                                      f"run = function(c, p) {WRITE}\n{case.body}\nend }}\n")
     command = f"{case.command} case.lua --jobs 1"
     if case.baseline:
@@ -160,6 +151,7 @@ def main():
 
     table = (Path(__file__).resolve().parents[2] / "sim/campaign/verdicts/reasons.def").read_text()
     unproduced = set(re.findall(r'(?m)^REASON\(\w+, "([^"]*)"', table)) - {case.kind for case in CASES}
+    unproduced.remove("failed requests")  # Only results files of releases before 0.16.0 leave these out of a latency.
     problems += [f"FAIL: no case produces {kind}" for kind in sorted(unproduced)]
     print(*problems, sep="\n")
     return 1 if problems else 0

@@ -112,6 +112,7 @@ test_case "a value outside its bounds never reads as agreement"
 cat >bounds.lua <<'END'
 experiment "bounds" {
   grid = { case = { "inside", "chance", "explained" } }, seeds = 3, cluster = { members = 1 },
+  intends = { "ignored_option" },
   run = function(c) record("v", c:seed()) end,
   expect = {
     { where = { case = "inside" }, stat = "mean", of = "v", max = 3 },
@@ -124,7 +125,6 @@ gives 0 '^  held  *bounds .case=inside' sweep bounds.lua --html bounds.html --jo
 has '^  undecided  *bounds .case=chance'
 has '^  known  *bounds .case=explained'
 has 'case=chance.*<td class="open">undecided' bounds.html
-gives 0 '^undecided: 1 point; .*--strict' sweep bounds.lua -q --jobs 1
-has '^known to differ: 1 point counted as held'
-is "the summary line" "3 scenarios: 3 held, 0 did not (9 runs)" "$(tail -n 1 out)"
+gives 0 'to decide the undecided points' sweep bounds.lua -q --jobs 1
+is "the summary line" "3 scenarios: 1 held, 0 did not, 1 undecided, 1 known (9 runs)" "$(tail -n 1 out)"
 finish

@@ -96,11 +96,6 @@ test_case "an unmet sometimes replaces an older failure"
 gives 1 'never true' run never.lua
 gives 0 '^scenario "never true"' replay last
 
-test_case "so does one that leaves a strict scenario not judged"
-echo 'scenario "few" { run = function(c) expect(c:await_leader()); sometimes("late", now() > 1000*s) end }' >few.lua
-gives 3 'true in no run' run few.lua --seeds 3 --jobs 1
-gives 0 '^scenario "few"' replay last
-
 test_case "a failure without a run to show leaves none"
 echo 'scenario "unarmed" { seeds = 30, arms = { "lease" }, cluster = { members = 1 }, run = function() end }' >unarmed.lua
 gives 1 unarmed run unarmed.lua

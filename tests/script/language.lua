@@ -39,7 +39,7 @@ scenario "language: keys, units, chance and waits" {
       sum = a + b
     end, 1, 2)
     eventually(function() return sum == 3 end, { within = 2*s, every = 10*ms })
-    eventually(function() return true end)
+    eventually(function() return sum > 0 end)
     always(function() return sum == 3 end, { during = 1*s, every = 10*ms })
     sometimes("this", true)
     note("a line")
@@ -111,6 +111,7 @@ scenario "language: points and triggers" {
 }
 
 scenario "language: members, machines and the network" {
+  intends = { "idle_fault" }, -- Each fault is undone at once.
   tags = { "language" }, seeds = 3,
   cluster = { members = 5 },
   run = function(c)

@@ -6,20 +6,20 @@ set -eu
 # shellcheck source=tests/helpers.sh
 . "$(dirname "$0")/../../helpers.sh"
 
-# strictly STATUS PATTERN BODY [OPTIONS [PRELUDE]]: the body begins in line 3.
-strictly() {
+# plays STATUS PATTERN BODY [OPTIONS [PRELUDE]]: the body begins in line 3.
+plays() {
     printf '%s\nscenario "s" { seeds = 8, %s run = function(c)\n%s\nend }\n' "${5:-}" "${4:-}" "$3" >s.lua
     gives "$1" "$2" run s.lua --jobs 1
 }
 
 test_case "a strict scenario must run one of its assertions"
 guard='if not c:leader() then return end'
-strictly 3 'no run evaluated any assertion of "s" (line 4)' "$guard
+plays 3 'no run evaluated any assertion of "s" (line 4)' "$guard
   expect(c:client():put('k', 'v'))"
 lacks 'assertions that no seed ran'
-strictly 3 '(line 1)' "$guard check(c)" '' 'local function check(c) assert(c:client():put("k", "v")) end'
-strictly 0 '1 held' "$guard expect(c:client():put('k', 'v'))" 'intends = { "skipped_assertion" },'
-strictly 0 '1 held' "c:await_leader() if not c:client():put('k', 'v') then expect(false, 'no write') end"
+plays 3 '(line 1)' "$guard check(c)" '' 'local function check(c) assert(c:client():put("k", "v")) end'
+plays 0 '1 held' "$guard expect(c:client():put('k', 'v'))" 'intends = { "skipped_assertion" },'
+plays 0 '1 held' "c:await_leader() if not c:client():put('k', 'v') then expect(false, 'no write') end"
 lacks assertion
 
 test_case "an assertion counts however the scenario names its function, and only if it does"
@@ -38,15 +38,15 @@ echo 'return require("lib").direct' >single.lua
 prelude='local lib = require "lib" local own = {} local direct = lib.direct function own.f(c) direct(c) end'
 for call in 'lib.direct(c)' 'lib.indirect(c)' 'lib:method(c)' 'lib.inner.alias(c)' 'direct(c)' 'own.f(c)' \
     'require("lib").direct(c)' 'require("single")(c)' 'spawn(lib.direct, c)'; do
-    strictly 3 'any assertion of "s" (the first is at lib.lua:2)' "lib.wait(c) if #c == 9 then $call end" '' "$prelude"
-    strictly 0 '1 held' "if c:await_leader() == c[1] then $call end" '' "$prelude"
+    plays 3 'any assertion of "s" (the first is at lib.lua:2)' "lib.wait(c) if #c == 9 then $call end" '' "$prelude"
+    plays 0 '1 held' "if c:await_leader() == c[1] then $call end" '' "$prelude"
 done
-strictly 0 '1 held' 'lib.wait(c)' '' "$prelude"
+plays 0 '1 held' 'lib.wait(c)' '' "$prelude"
 
 test_case "idle_trigger excuses the assertions behind an idle trigger, and no other"
 intent='intends = { "idle_trigger" },'
 helpers="$prelude
-local function top(c) expect(#c == 9) end
+function top(c) expect(#c == 9) end
 local function later(f) return function(...) return f(...) end end"
 locals="c:await_leader()
   local function inner() expect(#c == 9) end
@@ -57,16 +57,16 @@ for trigger in 'at("before:sync", { nth = 1000 },' 'when(function() return false
         'function() lib.indirect(c) end' 'function() spawn(top, c) end'; do
         idle="c:await_leader()
           $trigger $callback)"
-        strictly 0 '1 held' "$idle" "$intent" "$helpers"
-        strictly 3 'any assertion' "$idle
+        plays 0 '1 held' "$idle" "$intent" "$helpers"
+        plays 3 'any assertion' "$idle
           spawn(function() if #c == 9 then expect(c:leader()) end end)" "$intent" "$helpers"
-        strictly 3 'any assertion' "$idle if #c == 9 then top(c) end" "$intent" "$helpers"
-        strictly 3 'any assertion' "if #c == 9 then $idle end c:await_leader()" "$intent" "$helpers"
+        plays 3 'any assertion' "$idle if #c == 9 then top(c) end" "$intent" "$helpers"
+        plays 3 'any assertion' "if #c == 9 then $idle end c:await_leader()" "$intent" "$helpers"
     done
-    strictly 0 '^note: assertions that no seed ran' "$locals
+    plays 0 '^note: assertions that no seed ran' "$locals
       $trigger function() inner() box.check() end)" "$intent"
 done
-strictly 3 'any assertion' 'at("role:leader", function() if #c == 9 then expect(c:leader()) end end)
+plays 3 'any assertion' 'at("role:leader", function() if #c == 9 then expect(c:leader()) end end)
   c:await_leader()' "$intent"
 
 test_case "a wrapper's assertion counts"
@@ -75,24 +75,22 @@ gives 3 '(the first is at s.lua:1)' run s.lua
 gives 0 '1 held' run s.lua --param reach=true
 
 test_case "one seed is enough, and a note names the assertions that none ran"
-strictly 0 '^note: assertions that no seed ran: s.lua:5$' "local ok, err = c:client():put('k', 'v')
+plays 0 '^note: assertions that no seed ran: s.lua:5$' "local ok, err = c:client():put('k', 'v')
   if c:leader() == c[1] or c:leader() == c[2] then expect(ok) end
   if not ok then expect(err.unknown) end"
 
 test_case "load.failed without load.unknown"
 outage='local load = c:load { rate = 20, mix = { put = 1 }, endpoints = c:await_leader() } sleep(1)
   for _, m in ipairs(c:followers()) do m:power_off() end sleep(3) load:stop()'
-strictly 0 '^warning: the script reads load.failed' "$outage expect(load.failed == 0)"
-strictly 0 '1 held' "$outage expect(load.failed == 0) expect(load.unknown > 0)"
-lacks 'reads load.failed'
-strictly 0 '1 held' 'c:await_leader() local load = c:load { rate = 20 } sleep(1) load:stop() expect(load.failed == 0)'
-lacks 'reads load.failed'
+plays 2 'load.failed leaves out requests' "$outage expect(load.failed == 0)"
+plays 0 '1 held' "$outage expect(load.failed == 0) expect(load.unknown > 0)"
+plays 0 '1 held' 'c:await_leader() local load = c:load { rate = 20 } sleep(1) load:stop() expect(load.failed == 0)'
 
 test_case "the core refuses its options before the run"
 for options in 'read = "lease", check_quorum = false' 'read = "lease", member = { { check_quorum = false } }'; do
-    strictly 2 'read = "lease" with check_quorum = false' 'c:await_leader()' "cluster = { $options },"
+    plays 2 'read = "lease" with check_quorum = false' 'c:await_leader()' "cluster = { $options },"
 done
-strictly 2 'election: found .* ticks' 'c:await_leader()' 'cluster = { tick = 1*us, election = 2*hour },'
+plays 2 'election: found .* ticks' 'c:await_leader()' 'cluster = { tick = 1*us, election = 2*hour },'
 
 cat >open.lua <<'END'
 experiment "e" { seeds = 1, run = function() record("x", 3) end, expect = { { of = "x", stat = "mean", max = 1 } } }
@@ -101,10 +99,10 @@ echo 'scenario "s" { seeds = 2, run = function(c) c:await_leader() not_tested("i
 for layout in "" -v; do
     test_case "no row says held without a decision, in the layout ${layout:-by default}"
     gives 0 '^  undecided  *e ' sweep open.lua --jobs 1 $layout
-    has '^undecided: .*--strict'
+    has 'to decide the undecided points'
     gives 0 '^  not tested  *s ' run untested.lua --jobs 1 $layout
 done
-gives 1 violated sweep open.lua --jobs 1 --strict
+gives 1 violated sweep open.lua --jobs 1 --seeds 20
 
 test_case "the console passes on no control sequence of a name"
 cat >names.lua <<'END'

@@ -14,7 +14,7 @@ demand() {
     tested="$tested $1"
 }
 
-# scenario OPTIONS BODY: four strict seeds, in which `none` is false, and `half` true for two.
+# scenario OPTIONS BODY: four seeds, in which `none` is false, and `half` true for two.
 scenario() {
     printf "scenario 'case' { seeds = 4, strict = param('strict', true), %s run = function(c)
         local none, half, cli = c:seed() == 0, c:seed() %% 2 == 0, c:client()
@@ -39,7 +39,7 @@ bound '{ stat = "max", of = "a_time", max = 1 }' "$if_served"
 gives 3 'only 2 of 4 runs have a value' run case.lua --json r.json --junit r.xml
 has '"covered": 2' r.json
 has '<error message="expect max of a_time: only 2 of 4' r.xml
-gives 0 '^warning: .*only 2 of 4 runs have a value' run case.lua --param strict=false
+gives 3 'only 2 of 4 runs have a value' run case.lua --param strict=false
 for shard in 1 2; do gives 0 '' run case.lua --shard $shard/2 --db $shard.db; done
 gives 3 'only 2 of 4 runs' merge 1.db 2.db -o all.db
 
@@ -88,12 +88,12 @@ gives 0 '' run pair.lua --against pair.db --max-regression 10 --filter kept
 sed -i s/old/new/ pair.lua
 gives 3 'a_time of "old", which the baseline has' run pair.lua --against pair.db --max-regression 10
 
-test_case "requests that newly fail take their latencies from the gate"
+test_case "requests that newly fail are a regression"
 load='c:await_healthy(); if param("cut", false) then c:isolate(c:followers()[1]) end
   c:load { clients = 3, pinned = true, rate = 30, timeout = 1*s, mix = { put = 1 }, record = "latency" }; sleep(10*s)'
 write_case "$load"
 gives 0 '' run case.lua --seeds 6 --db whole.db
-gives 3 'only [0-9]* of [0-9]* requests of "case" have a latency' run case.lua --seeds 6 --param cut=true --db cut.db \
+gives 1 'regressed.* latency' run case.lua --seeds 6 --param cut=true --db cut.db \
     --against whole.db --max-regression 20
 gives 0 '' run case.lua --seeds 7..12 --against whole.db --max-regression 20
 gives 0 '' run case.lua --seeds 7..12 --param cut=true --against cut.db --max-regression 20
@@ -121,15 +121,15 @@ write_case 'spawn({ background = true }, function()
   for n = 1, 9 do eventually(function() return now() > n * 3*s end) end end); sleep(5*s)'
 gives 0 '' run case.lua
 
-test_case "a load's failed requests are demanded too, but not one that is just in flight"
+test_case "a load's failed or stuck requests break a bound, but not one that is just in flight"
 load='local load = c:load { rate = 200, timeout = 1*s, record = "latency" }; sleep(1)'
 bound '{ stat = "max", of = "latency", max = 100*ms }' "$load"
 gives 0 '' run case.lua
 pause='for _, m in ipairs(c:members()) do m:pause() end'
 bound '{ stat = "max", of = "latency", max = 100*ms }' "$load; $pause; sleep(1.5); load:stop(); sleep(1.5)"
-gives 3 'of [0-9]* requests have a latency' run case.lua
+gives 1 'max of latency: found 1,' run case.lua
 bound '{ stat = "max", of = "latency", max = 100*ms }' "$load; $pause; sleep(0.5)"
-gives 3 'of [0-9]* requests have a latency' run case.lua
+gives 1 'max of latency: found 0\.5' run case.lua
 
 test_case "a negative duration meets no maximum, but a margin may be negative"
 bound '{ stat = "max", of = "a_time", max = 1 }' 'record("a_time", half and -1 or 0.5)'
@@ -149,7 +149,7 @@ gives 0 '' run case.lua --seeds 20 --param new=true --against base.db --max-regr
 demand --checks
 scenario '' 'if none then expect(cli:grant(5)) end'
 gives 3 'checks lease: .* 0 of 4 runs' run case.lua --checks lease
-gives 0 '^warning: --checks lease: .* 0 of 4 runs' run case.lua --checks lease --param strict=false
+gives 3 'checks lease: .* 0 of 4 runs' run case.lua --checks lease --param strict=false
 scenario 'intends = { "skipped_assertion" },' 'if half then expect(cli:put("l", "v", { lease = cli:grant(2) })); sleep(5) end'
 gives 0 held run case.lua --checks lease
 lacks '^warning: --checks'

@@ -32,16 +32,16 @@ fault() {
     agree 3 "$1" "$4" "$3"
 }
 
-fault 'at(X, { member = leader, nth = 1 }, function() end)' '"after:sync"' '"before:send MsgApp"' '"before:send MsgSnap"'
+fault 'at(X, { member = leader, nth = 1 }, function(m) m:clock { jump = 1*ms } end)' '"after:sync"' '"before:send MsgApp"' '"before:send MsgSnap"'
 has 'case.lua:3: the injection point never fired in any run (before:send MsgSnap)'
-fault 'at("before:send", { nth = X }, function() end)' 1 2 100000
+fault 'at("before:send", { nth = X }, function(m) m:clock { jump = 1*ms } end)' 1 2 100000
 fault 'c:inject("drop", { on = leader, type = X, times = 1 })' '"MsgApp"' '"MsgHeartbeat"' '"MsgSnap"'
 has 'matched no message in any run (drop MsgSnap)'
 fault 'c:inject("drop", { times = 1, where = function(m) return m.type == X end })' '"MsgApp"' '"MsgHeartbeat"' '"MsgSnap"'
-fault 'when(function(m) return m.role == X end, function() end)' '"leader"' '"follower"' '"learner"'
+fault 'when(function(m) return m.role == X end, function(m) m:clock { jump = 1*ms } end)' '"leader"' '"follower"' '"learner"'
 
 test_case "each call of a function counts, but a loop over the members may fire on one"
-watch='local function watch(m, n) at("before:send MsgHeartbeat", { member = m, nth = n }, function() end) end'
+watch='local function watch(m, n) at("before:send MsgHeartbeat", { member = m, nth = n }, function(m) m:clock { jump = 1*ms } end) end'
 verdict 3 "$watch
 watch(leader, 1)
 watch(follower, 1)"
@@ -57,15 +57,18 @@ gives 3 'nth = 1000' run case.lua --seeds 10 --jobs 1
 test_case "an idle trigger in a loop can be intended"
 verdict 0 "$watch for _, n in ipairs { 1, 1000 } do watch(leader, n) end" 'intends = { "idle_trigger" },'
 
-test_case "a point that only the final write fires does not count in a strict scenario"
+test_case "a point that only the final write fires does not count"
 late='local leader, cli = c:await_leader(), c:client()
 expect(cli:put("k", "v")) sleep(1*s)
 at("before:sync", { member = leader, nth = 1 }, function(m) m:power_off() end)
 expect(cli:get("k") == "v")'
 write_case "$late"
 gives 3 "fired only after Faultline's own final write" run case.lua --seeds 3 --jobs 1
-write_case "$late" ''
+write_case "$late" 'intends = { "idle_trigger" },'
 gives 0 '1 held' run case.lua --seeds 3 --jobs 1
+
+test_case "a callback that only watches need not fire"
+verdict 0 'at("before:send MsgSnap", function() note("a snapshot") end)'
 
 test_case "shards leave a loop's idle trigger to the merge"
 verdict 3 "$watch for _, n in ipairs { 1, 1000 } do watch(leader, n) end"

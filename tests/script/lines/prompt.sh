@@ -137,7 +137,7 @@ save "twice.lua"'
 has 'c\[1\]:crash()' twice.lua
 
 test_case "a script's error, an endless task and a fuzzer"
-echo 'scenario "x" { run = function(c) local here = 7 nothing() end }' >wrong.lua
+echo 'scenario "x" { run = function(c) local here = 7 c.nothing() end }' >wrong.lua
 types 2 '^7$' 'here' wrong.lua
 types 3 '^not judged: .*run has returned' 'spawn(function() while true do sleep(1*s) end end)'
 types 0 '^held: ' '#c' "$here/../../../scenarios/swarm/basics.lua" --seed 1

@@ -72,9 +72,9 @@ gives 1 '^the holder is cut off .* loss not noticed' fuzz case.lua --program ./s
 has '^the holder dies .* held$'
 has '^the store loses its leader .* does not apply'
 
-test_case "a point of setup must fire, as in any strict scenario"
+test_case "a point of setup must fire, as in any scenario"
 write_check '2 fenced' 'steps = 1,
-  setup = function() at("role:leader", { nth = 1000 }, function() end) end'
+  setup = function() at("role:leader", { nth = 1000 }, function(m) m:crash() end) end'
 checks 3 'the injection point never fired' --filter dies
 
 test_case "a program that never starts is not judged"
