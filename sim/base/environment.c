@@ -83,7 +83,7 @@ static void add_form(const char *name, const char *text, size_t size)
 }
 
 /* Output arrives line by line, so each line of a value counts alone. */
-void sim_environment_add(const char *name, const char *value)
+static void add_lines(const char *name, const char *value)
 {
     static const char separators[] = "\r\n\t";
     while (*(value += strspn(value, separators)) != '\0') {
@@ -93,25 +93,58 @@ void sim_environment_add(const char *name, const char *value)
     }
 }
 
-void sim_environment_add_secret(const char *name, struct base_bytes value)
+static void add_hexadecimal(const char *name, struct base_bytes value, bool is_upper)
 {
-    enum { BASE64_COLUMNS = 76 }; /* The program base64 starts a new line there. */
-    char *text = sim_allocate(SIM_BASE64_SIZE(value.size) + 1);
+    char *text = sim_allocate(2 * value.size + 1);
+    for (size_t i = 0; i < value.size; i++) {
+        (void)snprintf(text + 2 * i, 3, is_upper ? "%02X" : "%02x", value.data[i]);
+    }
+    add_form(name, text, 2 * value.size);
+    free(text);
+}
+
+/* `offset` other bytes precede the value, as in Basic authentication. Digits that also depend on them are left out. */
+static void add_base64(const char *name, struct base_bytes value, size_t offset)
+{
+    enum { COLUMNS = 76 }; /* The program base64 starts a new line there. */
+    size_t size = offset + value.size;
+    uint8_t *bytes = sim_allocate(size);
+    memcpy(bytes + offset, value.data, value.size);
+    char *text = sim_allocate(SIM_BASE64_SIZE(size) + 1);
+    sim_base64_encode((struct base_bytes){bytes, size}, text);
+
+    size_t first = (8 * offset + 5) / 6;
+    size_t end = 8 * size / 6;
+    add_form(name, text + first, end - first);
+    if (offset == 0) {
+        add_form(name, text, SIM_BASE64_SIZE(size));
+        add_form(name, text, strcspn(text, "="));
+        for (size_t start = COLUMNS; start < end; start += COLUMNS) {
+            add_form(name, text + start, end - start < COLUMNS ? end - start : COLUMNS);
+        }
+    }
+    free(text);
+    free(bytes);
+}
+
+void sim_environment_add(const char *name, struct base_bytes value)
+{
+    char *text = sim_allocate(value.size + 1);
     if (value.size > 0) {
         memcpy(text, value.data, value.size);
     }
     for (size_t start = 0; start < value.size; start += strlen(text + start) + 1) {
-        sim_environment_add(name, text + start);
-    }
-
-    sim_base64_encode(value, text);
-    size_t digit_count = strcspn(text, "="); /* The padding depends on what follows the value. */
-    text[digit_count] = '\0';
-    sim_environment_add(name, text);
-    for (size_t start = BASE64_COLUMNS; start < digit_count; start += BASE64_COLUMNS) {
-        add_form(name, text + start, digit_count - start < BASE64_COLUMNS ? digit_count - start : BASE64_COLUMNS);
+        add_lines(name, text + start);
     }
     free(text);
+
+    if (value.size >= LONG_BYTES_MIN) {
+        add_hexadecimal(name, value, false);
+        add_hexadecimal(name, value, true);
+        for (size_t offset = 0; offset < 3; offset++) {
+            add_base64(name, value, offset);
+        }
+    }
 }
 
 bool sim_environment_is_used(void)

@@ -20,10 +20,8 @@ bool sim_setting_is_pin(const char *setting);
 /* Returns the pin of NAME=VALUE, or a copy of any other setting. The caller frees it. */
 char *sim_setting_pin(const char *setting);
 
-/* Adds a value to the list. Both texts are copied. */
-void sim_environment_add(const char *name, const char *value);
-/* The same for any bytes, together with their base64. */
-void sim_environment_add_secret(const char *name, struct base_bytes value);
+/* Adds a copy of the value to the list, and of a long one also its hexadecimal and base64 forms. */
+void sim_environment_add(const char *name, struct base_bytes value);
 bool sim_environment_is_used(void);
 
 enum sim_hiding {

@@ -8,8 +8,8 @@
 #include "sim/cmd/dry_run.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/plan.h"
-#include "sim/servers/deployment/kubernetes/kubernetes.h"
 #include "sim/script/deployment/compose.h"
+#include "sim/servers/deployment/kubernetes/kubernetes.h"
 
 #include <assert.h>
 #include <jansson.h>
@@ -289,7 +289,7 @@ static void add_pinned_variables(const struct campaign_plan_options *options, js
         const char *value = getenv(name);
         if (sim_setting_is_pin(setting) && value && !json_object_get(variables, name)) {
             (void)json_object_set_new(variables, name, json_string_nocheck(value));
-            sim_environment_add(name, value);
+            sim_environment_add(name, base_bytes_of(value));
         }
     }
 }

@@ -30,23 +30,11 @@ end
 ---@type table<string, string> by variable
 shared.secrets = {}
 
----Returns the digits that encode only `bytes`, if `offset` other bytes precede them, as in Basic authentication.
----@type fun(bytes: string, offset: integer): string
-local function inner_base64(bytes, offset)
-  local first, last = (8 * offset + 5) // 6 + 1, 8 * (offset + #bytes) // 6
-  return api.base64.encode((" "):rep(offset) .. bytes):sub(first, last)
-end
-
 ---@type fun(name: string): string
 function api.secret(name)
   check.that(type(name) == "string" and name:find("^[%a_][%w_]*$"), "secret", name, "an environment variable's name")
   if shared.driver then error("secret: call it at the top of the driver, not inside one of its functions", 0) end
   shared.secrets[name] = native.secret(name)
-  for _, encode in ipairs { api.base64.encode, api.hex } do
-    native.add_secret_form(name, encode(shared.secrets[name]))
-  end
-  native.add_secret_form(name, api.hex(shared.secrets[name]):upper())
-  for offset = 0, 2 do native.add_secret_form(name, inner_base64(shared.secrets[name], offset)) end
   return shared.secrets[name]
 end
 

@@ -245,8 +245,6 @@ void driver_put_voters(struct sim_text *text, struct sim_listed_voters listed);
 /* secrets.c: natives whose context is the file. */
 /* native.secret(variable) returns its value. */
 int driver_secret(lua_State *lua);
-/* native.add_secret_form(variable, an encoding of its value) */
-int driver_add_secret_form(lua_State *lua);
 /* native.hide(text) returns it with the secrets masked. */
 int driver_hide(lua_State *lua);
 

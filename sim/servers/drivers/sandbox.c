@@ -173,16 +173,13 @@ static int load(lua_State *lua)
                                       {"nearest", nearest},
                                       {"json_encode", script_json_encode},
                                       {"sha256", sha256},
-{"base64_encode", script_base64_encode},
-{"base64_decode", script_base64_decode},
+                                      {"base64_encode", script_base64_encode},
+                                      {"base64_decode", script_base64_decode},
                                       {"http_parser", driver_http_parser},
                                       {"http_feed", driver_http_feed},
                                       {"json_decode", script_json_decode},
                                       {NULL, NULL}};
-    static const luaL_Reg of_file[] = {{"secret", driver_secret},
-                                       {"add_secret_form", driver_add_secret_form},
-                                       {"hide", driver_hide},
-                                       {NULL, NULL}};
+    static const luaL_Reg of_file[] = {{"secret", driver_secret}, {"hide", driver_hide}, {NULL, NULL}};
     const struct loading *loading = lua_touserdata(lua, 1);
     struct script_source *source = &loading->file->sources.items[0];
 

@@ -21,7 +21,7 @@ int driver_secret(lua_State *lua)
                      strlen(value), SECRET_BYTES_MIN);
     }
 
-    sim_environment_add(name, value);
+    sim_environment_add(name, base_bytes_of(value));
     file->table.has_secrets = true;
     if (!file->server->binaries
              .initial) { /* The driver is being opened, and the value is part of its identity. */
@@ -29,13 +29,6 @@ int driver_secret(lua_State *lua)
     }
     (void)lua_pushstring(lua, value);
     return 1;
-}
-
-int driver_add_secret_form(lua_State *lua)
-{
-    const char *name = luaL_checkstring(lua, 1);
-    sim_environment_add(name, luaL_checkstring(lua, 2));
-    return 0;
 }
 
 int driver_hide(lua_State *lua)

@@ -37,7 +37,7 @@ Test(trail_search, a_label_is_the_readable_start)
 
 Test(trail_search, a_secret_is_masked_wherever_the_label_is_cut)
 {
-    sim_environment_add("TOKEN", "ZZZZZZZZ");
+    sim_environment_add("TOKEN", base_bytes_of("ZZZZZZZZ"));
     cr_expect_str_eq(label_of(BYTES("AUTH ZZZZZZZZ")), "AUTH ${TOKEN}");
     for (size_t at = 0; at < 200; at++) {
         uint8_t message[300];
@@ -49,7 +49,7 @@ Test(trail_search, a_secret_is_masked_wherever_the_label_is_cut)
 
 Test(trail_search, a_secret_is_masked_between_either_kind_of_quotes)
 {
-    sim_environment_add("TOKEN", "a\"b\\c'd");
+    sim_environment_add("TOKEN", base_bytes_of("a\"b\\c'd"));
     cr_expect_str_eq(label_of(BYTES("JSON \"a\\\"b\\\\c'd\"")), "JSON \"${TOKEN}\"");
     cr_expect_str_eq(label_of(BYTES("Python 'a\"b\\\\c\\'d'")), "Python '${TOKEN}'");
 }

@@ -252,7 +252,7 @@ static void hide_file(const char *name, const char *path)
     }
 
     uint8_t *bytes = sim_allocate(SECRET_BYTES_MAX);
-    sim_environment_add_secret(name, (struct base_bytes){bytes, fread(bytes, 1, SECRET_BYTES_MAX, file)});
+    sim_environment_add(name, (struct base_bytes){bytes, fread(bytes, 1, SECRET_BYTES_MAX, file)});
     free(bytes);
     (void)fclose(file);
 }
@@ -280,7 +280,7 @@ static void add_file(const struct compose_service *service, const char *section,
     if (!file) {
         json_t *text = compose_string(reader, node->line, read_content(reader, declared));
         if (is_secret) {
-            sim_environment_add_secret(declared->key, base_bytes_of(json_string_value(text)));
+            sim_environment_add(declared->key, base_bytes_of(json_string_value(text)));
         }
         json_t *content = json_pack("{s:s, s:O, s:i, s:i, s:i}", "target", clean_target(reader, &mount),
                                     "text", text, "mode", 0444, "uid", 0, "gid", 0);

@@ -91,7 +91,7 @@ void compose_hide_inherited(const struct compose_reader *reader, const json_t *s
         const char *value = json_string_value(json_object_iter_value(at));
         if (value && !json_object_get(reader->explicit_variables, name) &&
             !is_in_service_name(services, value)) {
-            sim_environment_add(name, value);
+            sim_environment_add(name, base_bytes_of(value));
         }
     }
 
@@ -99,7 +99,7 @@ void compose_hide_inherited(const struct compose_reader *reader, const json_t *s
         const json_t *pair = json_array_get(reader->file_variables, i);
         const char *value = json_string_value(json_array_get(pair, 1));
         if (!is_in_service_name(services, value)) {
-            sim_environment_add(json_string_value(json_array_get(pair, 0)), value);
+            sim_environment_add(json_string_value(json_array_get(pair, 0)), base_bytes_of(value));
         }
     }
 }
@@ -308,7 +308,8 @@ static void set_from_file(struct compose_reader *reader, uint32_t line, const ch
     json_t *text = compose_string(reader, line, value);
     (void)json_object_set(into, name, text);
     if (!json_equal(json_object_get(reader->explicit_variables, name), text)) {
-        (void)json_array_append_new(reader->file_variables, json_pack("[o, O]", json_string_nocheck(name), text));
+        (void)json_array_append_new(reader->file_variables,
+                                    json_pack("[o, O]", json_string_nocheck(name), text));
     }
 }
 

@@ -8,7 +8,6 @@
 #include "sim/base/base64.h"
 #include "sim/base/environment.h"
 
-
 /* Returns NULL if the text is no base64. */
 static json_t *decode(struct compose_reader *reader, const char *text)
 {
@@ -29,7 +28,7 @@ static void hide(const struct kubernetes_pod *pod, const struct kubernetes_objec
         size_t size = json_string_length(json_object_iter_value(at));
         /* A user called "etcd" is no secret, and hiding it would hide the pods' names. */
         if (strlen(bytes) != size || !strstr(pod->name, bytes)) {
-            sim_environment_add_secret(name, (struct base_bytes){(const uint8_t *)bytes, size});
+            sim_environment_add(name, (struct base_bytes){(const uint8_t *)bytes, size});
         }
     }
 }

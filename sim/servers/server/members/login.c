@@ -112,7 +112,7 @@ bool server_members_find_login(const struct server *server, char error[SERVER_ER
 
     const char *password = server_credential(server, "password");
     if (password) {
-        sim_environment_add("client.password", password);
+        sim_environment_add("client.password", base_bytes_of(password));
     }
     return true;
 }

@@ -46,6 +46,14 @@ print("spelled", quote(t), quote_plus(t), quote(t, safe="").replace("%2F", "%2f"
 plays 1 violated "$stale"
 gives 1 'spelled .{PEER_TOKEN} .{PEER_TOKEN} .{PEER_TOKEN} ".{PEER_TOKEN}" ".{PEER_TOKEN}"$' replay last -v
 
+test_case "a value that was escaped twice is masked"
+PEER_TOKEN='Kq7Zr"W/9+x'
+sed -i '/^print("spelled"/a\
+print("twice", __import__("json").dumps(j), quote(quote(t, safe=""), safe=""))' fan.py
+plays 1 violated "$stale"
+gives 1 'twice .*{PEER_TOKEN}.* .{PEER_TOKEN}$' replay last -v
+lacks Kq7Z
+
 test_case "a secret changes no verdict, even if values and replies contain it"
 for PEER_TOKEN in yellow faultline 123456 '"value"'; do
     plays 0 '1 held' 'cli = c:client { endpoints = c[1] }; expect(cli:put("k", "a yellow 1234567"))
