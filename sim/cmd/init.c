@@ -13,10 +13,11 @@
 #include "sim/cmd/init_examples.h"
 #include "sim/cmd/init_offers.h"
 #include "sim/cmd/workflow.h"
-#include "sim/servers/drivers/drivers.h"
-#include "sim/servers/etcd/release.h"
 #include "sim/script/define.h"
 #include "sim/script/deployment/compose.h"
+#include "sim/servers/drivers/drivers.h"
+#include "sim/servers/etcd/release.h"
+#include "sim/servers/linux/linux.h"
 #include "sim/servers/server/server.h"
 
 #include <errno.h>
@@ -117,9 +118,8 @@ static void add_text(struct init *init, const char *path, char *text)
 {
     struct cmd_example_files *files = &init->files;
     files->items = campaign_grow(files->items, files->count, sizeof *files->items);
-    files->items[files->count++] = (struct cmd_example_file){.path = sim_copy_text(path),
-                                                             .data = (uint8_t *)text,
-                                                             .size = strlen(text)};
+    files->items[files->count++] =
+        (struct cmd_example_file){.path = sim_copy_text(path), .data = (uint8_t *)text, .size = strlen(text)};
 }
 
 static void add_embedded(struct init *init, const char *path, const char *from)
@@ -358,6 +358,11 @@ static bool begin_example(struct init *init)
     if (init->has_ci && !example->arguments) {
         fprintf(stderr,
                 "faultline init: --ci: this example has no single command; use --deployment in its folder\n");
+        return false;
+    }
+    struct linux_error error;
+    if (!example->needs_only_core && !linux_check_architecture(&error)) {
+        fprintf(stderr, "faultline init: --example %s: %s\n", example->name, error.text);
         return false;
     }
     if (!cmd_example_read(example, &init->files)) {

@@ -43,11 +43,13 @@ static const struct row {
     const struct edit *edits; /* Of its only file, or NULL. */
 } rows[] = {
     {{.name = "failures",
+      .needs_only_core = true,
       .has_scenarios = true,
       .summary = "etcd's five failures, each as a short scenario",
       .arguments = "run follower.lua leader.lua majority.lua partition.lua bootstrap.lua"},
      .shipped = "examples/failures"},
     {{.name = "cluster",
+      .needs_only_core = true,
       .summary = "the metrics files of three members, whose disks stall now and then",
       .arguments = "run --cluster m1.txt --cluster m2.txt --cluster m3.txt"},
      .shipped = "examples/metrics"},
@@ -76,6 +78,7 @@ static const struct row {
      .embedded = {{"init/replicated/driver.lua", "driver.lua"},
                   {"init/replicated/raft-server.py", "raft-server.py"}}},
     {{.name = "raft",
+      .needs_only_core = true,
       .summary = "a Raft in Python with one mistake",
       .arguments = "fuzz --core 'exec:python3 raft.py' --fail-fast",
       .packages = "python3"},

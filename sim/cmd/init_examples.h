@@ -18,7 +18,8 @@ struct cmd_example {
     const char *build;     /* A shell command that CI runs first, or NULL. */
     /* If set, the user runs `go test -exec` with these arguments, which also rebuilds the test after a fix. */
     const char *go_wrapper;
-    bool has_scenarios; /* To edit, so the example comes with the definitions for an editor. */
+    bool needs_only_core; /* The example runs no unmodified program, and so works on any architecture. */
+    bool has_scenarios;   /* To edit, so the example comes with the definitions for an editor. */
 };
 
 struct cmd_example_file {

@@ -9,6 +9,7 @@
 #include "sim/cmd/embedded.h"
 #include "sim/cmd/plan.h"
 #include "sim/cmd/server_checks.h"
+#include "sim/servers/linux/linux.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -74,6 +75,11 @@ static int act(struct request *request, const struct cmd_line *arguments)
     struct campaign_plan_options *plan = &request->plan.options;
     if (request->wanted && (request->is_new || arguments->word_count > 0)) {
         fprintf(stderr, "faultline server: found --get with --new or a driver, expected one of them\n");
+        return CMD_WRONG;
+    }
+    struct linux_error error;
+    if (!linux_check_architecture(&error)) {
+        fprintf(stderr, "faultline server: %s\n", error.text);
         return CMD_WRONG;
     }
     if (request->wanted) {

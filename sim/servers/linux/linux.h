@@ -33,6 +33,8 @@ struct linux_error {
 
 /* --- preflight --- */
 
+/* Whether this build can run programs on any host. */
+bool linux_check_architecture(struct linux_error *error);
 /* Can this host supervise programs? Starts one short-lived process. Create no kernel if
  * it cannot. */
 bool linux_check_host(struct linux_error *error);

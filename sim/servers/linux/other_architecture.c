@@ -13,12 +13,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-bool linux_check_host(struct linux_error *error)
+bool linux_check_architecture(struct linux_error *error)
 {
     (void)snprintf(error->text, sizeof error->text,
                    "unmodified servers run only on x86-64 Linux; use such a host, or omit --server to test "
                    "the built-in core");
     return false;
+}
+
+bool linux_check_host(struct linux_error *error)
+{
+    return linux_check_architecture(error);
 }
 
 bool linux_check_program(const char *host_path, struct linux_error *error)

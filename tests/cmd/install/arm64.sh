@@ -84,4 +84,7 @@ on_both 1 check ../history.edn --model cas-register
 test_case "servers are refused"
 faultline=$work/arm64/faultline
 gives 2 'x86-64' fuzz --server etcd
+gives 2 'x86-64' server --get etcd
+gives 2 'x86-64' init --example app
+gives 0 'leader.lua' init --example failures
 finish

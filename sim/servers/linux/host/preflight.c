@@ -17,6 +17,12 @@ bool linux_fail(struct linux_error *error, const char *format, ...)
     return false;
 }
 
+bool linux_check_architecture(struct linux_error *error)
+{
+    (void)error;
+    return true;
+}
+
 bool linux_check_host(struct linux_error *error)
 {
     struct linux_arena arena = {0};
