@@ -153,6 +153,12 @@ static void wilson_interval(double hits, double count, uint64_t censored, double
         double margin = z * sqrt(share * (1 - share) / all + wide / all / 4) / (1 + wide);
         *(end == 0 ? &out->low : &out->high) = end == 0 ? fmax(middle - margin, 0) : fmin(middle + margin, 1);
     }
+    if (hits == 0) { /* The formula gives 0 only up to rounding. */
+        out->low = 0;
+    }
+    if (hits == count) {
+        out->high = 1;
+    }
 }
 
 /* A caller of the library may leave a metric without a name. */
