@@ -27,8 +27,6 @@ for _, n in ipairs { 3, 5, 7 } do
     measures = { ["majority.disaster"] = { "restored_in", "lost_revisions" } },
     seeds = common.seeds(50, 10),
     cluster = { members = n },
-    -- The writes that follow the backup are lost.
-    checks = { durability = false },
     run = function(c)
       local cli = c:client()
       expect(cli:put("before", "there"), "the cluster accepts writes")
@@ -77,8 +75,6 @@ scenario "a majority is lost for good: the most advanced survivor goes on alone"
   measures = { ["majority.disaster"] = { "forced_in" } },
   seeds = common.seeds(50, 10),
   cluster = { members = 5 },
-  -- The last writes are lost if the survivor has not learned of their commit.
-  checks = { durability = false },
   run = function(c)
     local cli = c:client()
     local load = c:load { clients = 8, rate = 200, mix = { put = 1, get = 1 } }

@@ -48,7 +48,7 @@ gives 0 '^linear' check write.csv read.json --model kv
 gives 1 'write 8 -> failed' check h.edn --model cas-register
 { call write 0 info 0 && call read nil fail nil; } >h.edn
 for model in kv cas-register etcd; do
-    gives 0 'warning: no operation succeeded' check h.edn --model $model
+    gives 3 'no operation succeeded' check h.edn --model $model
 done
 
 { call write 1 ok 1 && call read nil info 2; } >h.edn

@@ -63,7 +63,15 @@ void check_inheritance_review(struct check_clients *clients)
         clients->heir.change_count = 0;
     }
     const char *doubt = find_doubt(clients);
-    if (doubt) {
+    bool is_backup_checked = !clients->has_revisions && clients->restored_generation == newest &&
+                             clients->restored_stamp != 0 && !clients->check->options.is_lossy;
+    if (is_backup_checked) { /* register_backups.c compares each key with the writes before the backup. */
+        clients->unobserved_from = clients->stamp;
+        check_limit(clients->check, CHECK_LIMIT_EVIDENCE,
+                    CHECK_STORE_CHECKERS & clients->check->plan.black_box,
+                    "a restore began a new history; a key without a write before the backup may have any "
+                    "first value");
+    } else if (doubt) {
         trust_contents(clients, doubt);
     }
 }

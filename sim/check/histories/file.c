@@ -103,7 +103,8 @@ static bool has_only_reads(const struct check_recording *recording)
 {
     for (uint32_t i = 0; i < recording->count; i++) {
         const struct check_operation *operation = &recording->operations[i];
-        if (operation->action != CHECK_READ && !(operation->is_refused && operation->value == CHECK_VALUE_NONE)) {
+        if (operation->action != CHECK_READ &&
+            !(operation->is_refused && operation->value == CHECK_VALUE_NONE)) {
             return false;
         }
     }
@@ -160,8 +161,7 @@ static struct verdict judge_revisions(const struct check_revisions *revised)
         [CHECK_REVISED_REPLY] = "a reply does not fit its request",
     };
     struct check_revised_result result = check_revisions_judge(revised);
-    struct verdict verdict = {.word = "linearizable",
-                              .why = reasons[result.fault]};
+    struct verdict verdict = {.word = "linearizable", .why = reasons[result.fault]};
     for (uint32_t i = 0; i < revised->count; i++) { /* A request to etcd may say several things. */
         verdict.operations += i == 0 || revised->calls[i].event != revised->calls[i - 1].event;
     }
@@ -214,7 +214,8 @@ static bool has_observation(const struct check_recording *recording, const struc
 {
     for (uint32_t i = 0; i < recording->count; i++) {
         const struct check_operation *operation = &recording->operations[i];
-        if (operation->action != CHECK_WRITE && operation->action != CHECK_APPEND && operation->returned != CHECK_NEVER) {
+        if (operation->action != CHECK_WRITE && operation->action != CHECK_APPEND &&
+            operation->returned != CHECK_NEVER) {
             return true;
         }
     }
@@ -228,10 +229,7 @@ static const char *why_vacuous(const struct verdict *verdict, const struct check
     if (verdict->operations == 0) {
         return "the history holds no client operation";
     }
-    if (!has_success(recording, revised)) {
-        return "no operation succeeded";
-    }
-    return has_observation(recording, revised) ? NULL : "no read or swap has a known result";
+    return has_success(recording, revised) ? NULL : "no operation succeeded";
 }
 
 static int judge(const struct check_request *request, struct check_import *import)
@@ -248,6 +246,9 @@ static int judge(const struct check_request *request, struct check_import *impor
             verdict.status = NOT_JUDGED;
             verdict.word = "not judged";
             verdict.why = why;
+        } else if (!why && !has_observation(&recording, &revised)) {
+            check_complain(request->paths[0], 0,
+                           "warning: no read or swap has a known result, so the history proves little");
         }
         for (uint32_t i = 0; i < import->text_count; i++) {
             check_doubts_print(request->paths[i], &import->texts[i]);
@@ -255,7 +256,8 @@ static int judge(const struct check_request *request, struct check_import *impor
         if (verdict.show.count > 0) {
             check_show_read(&verdict.show, import);
         }
-        if (verdict.is_from_nowhere && !request->initial && !import->told.data && has_only_reads(&recording)) {
+        if (verdict.is_from_nowhere && !request->initial && !import->told.data &&
+            has_only_reads(&recording)) {
             const struct check_shown_event *read = &verdict.show.calls[verdict.show.count - 1].asked;
             check_complain(request->paths[read->text], read->line,
                            "found a read of a value in a history without writes, expected --initial VALUE, "

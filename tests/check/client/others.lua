@@ -16,7 +16,7 @@ end
 
 local function proxy(c, within)
   spawn(function()
-    c:exec({ "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790",
+    local _ = c:exec({ "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790",
              "--data-dir=/tmp/proxy" }, { on = c[1], within = within })
   end)
   return c:client { endpoints = "m1:23790", reconnect = 1*s }
@@ -60,7 +60,7 @@ scenario "etcdctl is a checked workload" {
     etcdctl(c, { "put", "a", "1" })
     etcdctl(c, { "txn" }, { input = 'value("a") = "1"\n\nput b 2\ndel a\n\nget a\n\n' })
     etcdctl(c, { "lease", "revoke", ("%x"):format(lease.id) })
-    for _ = 1, 2 do spawn(function() c:exec({ "etcdctl", "lock", "door" }, { within = 1*s }) end) end
+    for _ = 1, 2 do spawn(function() local _ = c:exec({ "etcdctl", "lock", "door" }, { within = 1*s }) end) end
     sleep(1.5*s)
     expect(client:get("b") == "2" and client:get("leased") == nil)
   end,
@@ -243,7 +243,7 @@ scenario "a second watcher behind the proxy" {
   run = function(c)
     c:await_healthy()
     spawn(function()
-      c:exec({ "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790",
+      local _ = c:exec({ "etcd", "grpc-proxy", "start", "--endpoints=m1:2379", "--listen-addr=0.0.0.0:23790",
         "--data-dir=/tmp/proxy" },
         { on = c[1], within = 45*s })
     end)

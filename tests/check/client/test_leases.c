@@ -1,5 +1,6 @@
 /* A lease's remaining time and keys, and its use after a revocation. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/client/lease_host.h"
 #include "sim/check/client/state.h"
 #include "tests/check/client_rig.h"
 
@@ -255,4 +256,27 @@ Test(clients_leases, the_final_reads_await_no_key_whose_lease_may_end)
     box.now += (TTL - 1) * SECOND;
     (void)box_final_round();
     cr_assert_not(check_leases_outlasts(box.check->clients, LEASE));
+}
+
+static struct check_disturbance find_no_fault(void *context, struct check_disturbance_query query)
+{
+    (void)context;
+    (void)query;
+    return (struct check_disturbance){0};
+}
+
+/* With an election timeout of 1 s, etcd may take 4 s beyond the TTL. */
+Test(clients_leases, etcds_timers_give_the_grace_period)
+{
+    box.check->extremes.election_ns = SECOND;
+    check_leases_attach(box.check, (struct check_lease_host){.has_etcds_timers = true,
+                                                             .find_disturbance = find_no_fault});
+    box_put("k", "v", LEASE, 2);
+
+    box.now += (TTL + 3) * SECOND;
+    box_get(1, "k", "v", LEASE, 2, 2);
+    box_expect_silence();
+    box.now += 2 * SECOND;
+    box_get(1, "k", "v", LEASE, 2, 2);
+    box_expect(CHECK_LEASE, "lease did not expire");
 }

@@ -173,37 +173,6 @@ for _, verb in ipairs { "keepalive", "time_to_live" } do
   end)
 end
 
-trips("acknowledged write lost: cluster…had granted lease", function()
-  core.led { is_exceeded = unless "the tolerance is exceeded" }
-  if unless "the grant was not acknowledged" then core.perform(api.lease("grant", { ttl_s = 2 })) else core.grant(2) end
-  if unless "a client is revoking it" then core.invoke(api.lease "revoke") end
-  wait(2)
-  if unless "it has expired" then expire() end
-  local id = core.restore { index = unless("the backup has the grant", 1, 2) }
-  if even_if "that cluster is restored in turn" then core.restore({ cluster_id = id }, id + 1) end
-  check.settled(1, 1, core.revision, 0)
-end)
-
-trips("acknowledged write lost: cluster…had revoked lease", function()
-  core.led { is_exceeded = unless "the tolerance is exceeded", is_lossy = unless "the scenario permits loss" }
-  core.grant(2)
-  local parent = even_if "the lease came from an earlier backup" and core.restore() or core.CLUSTER
-  local backup = { cluster_id = parent, index = unless("the backup lacks the grant too", core.index, 1) }
-  wait(2)
-  local finish = not unless "the lease only expired" and core.invoke(api.lease "revoke")
-  expire()
-  if finish then finish({ cluster_id = parent }, unless "the outcome is unknown") end
-  if unless "the backup has the revocation" then backup.index = core.index end
-  if even_if "the id is granted again" then
-    core.grant(2)
-    if unless "the backup has that grant" then backup.index = core.index else core.call(api.lease "revoke") end
-  end
-
-  local id = core.restore(backup, parent + 1)
-  if even_if "that cluster is restored in turn" then core.restore({ cluster_id = id }, id + 1) end
-  check.settled(1, 1, core.revision, 0)
-end)
-
 trips("live lease not found", function()
   core.led { is_lease_unfenced = unless "leases are etcd's" }
   local lookup = api.lease(even_if("the call is a renewal", "time_to_live", "keepalive"))

@@ -127,16 +127,9 @@ end)
 
 trips("acknowledged write lost: cluster", function()
   if unless "nothing was written" then core.led() else filled { is_exceeded = unless "the tolerance is exceeded" } end
-  local id = core.restore { revision = unless("the backup has every write", 1, 4) }
+  local id = core.restore({ revision = 1 }, nil, not unless "its heir is restored from an older backup")
   if even_if "that cluster is restored in turn" then core.restore({ cluster_id = id }, id + 1) end
   if not unless "no member reaches the end" then check.settled(1, 1, core.revision, 0) end
-end)
-
-trips("acknowledged write lost: cluster…a restore replaced it", function()
-  filled()
-  local id = core.restore()
-  core.restore({ cluster_id = id, revision = unless("the second backup has every write", 3, 4) }, id + 1)
-  check.settled(1, 1, core.revision, 0)
 end)
 
 trips("unrequested write…is a put", function()
@@ -467,18 +460,6 @@ trips("wrong key version", function()
   core.put("a", "x")
   core.restore(unless "the backup is newer than what was observed" and { revision = 20 })
   core.perform(nil, { written("old", "y", core.revision + 1, SECOND_VERSION) })
-end)
-
-trips("acknowledged write lost: cluster…a forced restart", function()
-  filled()
-  for _ = 1, 2 do -- The first attempt ends before it has applied its log.
-    core.boot(1)
-    check.forced(1)
-    check.restarted(1, core.status { applied = 3 })
-  end
-  local revision = unless("the survivor has every write", 3, 4)
-  core.apply(1, { index = 4, term = 2 }, nil, nil, "ok", revision)
-  check.settled(1, 4, revision, 0)
 end)
 
 trips("revision without a write: client", function()

@@ -160,8 +160,8 @@ function core.led_from_snapshot(options)
   core.perform()
 end
 
--- All members are restored from a backup into another cluster, whose id this returns.
-function core.restore(backup, id)
+-- All members are restored from a backup into another cluster, whose id this returns. With `is_bootstrap`, they found it afresh.
+function core.restore(backup, id, is_bootstrap)
   id = id or core.CLUSTER + 1
   backup = with({ cluster_id = core.CLUSTER, index = core.index, revision = core.revision }, backup)
   for m = 1, 3 do
@@ -171,8 +171,10 @@ function core.restore(backup, id)
 
   for m = 1, 3 do
     core.boot(m, m, id)
-    check.restoring(m)
-    check.restored(m, backup)
+    if not is_bootstrap then
+      check.restoring(m)
+      check.restored(m, backup)
+    end
     check.restarted(m, {})
     check.configuration(m, { voters = core.ALL })
   end

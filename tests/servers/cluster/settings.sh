@@ -1,0 +1,90 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# test (slow, unsanitized): PROGRAM
+# settings.sh PROGRAM: each of etcd's settings is modelled, harmless or diagnosed, and ordinary files are read rightly.
+set -eu
+# shellcheck source=tests/servers/server/common.sh
+. "$(dirname "$0")/../server/common.sh"
+cp "$here"/settings/* .
+cat >restart.lua <<'END'
+scenario "a write survives a follower's restart" { seeds = 1, run = function(c)
+  c:await_healthy()
+  expect(c:client():put("k", "v"))
+  local follower = c:followers()[1]
+  follower:crash()
+  follower:restart()
+  c:await_healthy()
+  expect(c:client():get("k") == "v")
+end }
+END
+
+test_case "a setting that destroys data is diagnosed with its line"
+gives 1 'force.yml:5.*force-new-cluster' run --cluster force.yml --seeds 1 --filter 'follower crashes'
+gives 1 'no-fsync.env:1.*unsafe-no-fsync' run --cluster no-fsync.env --seeds 1 --filter 'follower crashes'
+gives 2 'force.yml:5' run restart.lua --server-config force.yml
+on_etcd 1 'why:.*force-new-cluster' run restart.lua --server-config force.yml
+
+test_case "the same setting is harmless while it is off"
+sed 's/true/false/' force.yml >off.yml
+gives 0 held run --cluster off.yml --seeds 1 --filter 'follower crashes'
+lacks warning:.*force
+
+test_case "each flag of etcd has a row"
+prefer_etcd_3_5 || true
+"$etcd" --help 2>&1 | sed -n 's/^ *--\([a-z0-9-]*\).*/\1/p' | sed 's/^experimental-//' | sort -u >flags
+has '^heartbeat-interval$' flags
+python3 - "$root/sim/servers/etcd/config/settings.def" flags >out <<'END'
+import fnmatch, re, sys
+rows = re.findall(r'^([A-Z_]+)\("([^"]+)"', open(sys.argv[1]).read(), re.M)
+patterns = [name for _, name in rows] + ["peer-" + name for kind, name in rows if kind == "FOR_TLS"]
+for flag in open(sys.argv[2]).read().split():
+    if flag not in ("config-file", "help") and not any(fnmatch.fnmatch(flag, pattern) for pattern in patterns):
+        print(flag, end=" ")
+END
+is "flags without a row" "" "$(cat out)"
+
+test_case "one member, and three on one host"
+gives 0 '1 member' run --cluster one-member.yml --seeds 1
+gives 0 '3 members' run --cluster one-host.yml --seeds 1 --filter 'follower crashes'
+
+test_case "a variable that the unit sets at its start"
+on_etcd 0 '1 held' run restart.lua --server-config late-variable.service
+
+test_case "the core compacts as configured"
+cat >compact.lua <<'END'
+scenario "old revisions are compacted" { seeds = 1, run = function(c)
+  local cli = c:client()
+  local first = cli:put("k", "0")
+  for i = 1, 30 do
+    expect(cli:put("k", tostring(i)))
+    sleep(1*s)
+  end
+  local value, err = cli:get("k", { rev = first })
+  expect(value == false and err.code == "compacted")
+end }
+END
+gives 0 '1 held' run compact.lua --server-config compact.yml
+gives 1 violated run compact.lua
+
+test_case "logs that begin after a quota alarm prove no healthy cluster"
+cat >quota.lua <<'END'
+scenario "fill, then restart" { tolerance = "exceeded", cluster = { quota = 1*MiB }, run = function(c)
+  c:await_healthy()
+  local cli = c:client { reconnect = 1*s }
+  while cli:put("k", string.rep("x", 200*KiB)) do sleep(200*ms) end
+  for _, m in ipairs(c:members()) do
+    m:stop()
+    sleep(10*s)
+    m:on("^(.*)$", function(member, line) print("LOG " .. member.name .. " " .. line) end)
+    m:restart()
+    sleep(5*s)
+  end
+  sleep(70*s)
+  expect(cli:put("x", "y") == false)
+end }
+END
+on_etcd 0 'LOG m3' replay quota.lua --seed 1 -v
+# etcd 3.4 logs the alarm again while its log still has that entry.
+for member in m1 m2 m3; do sed -n "/NOSPACE/d; s/.*note: LOG $member //p" out >$member.log; done
+gives 3 'state of the alarms' run --cluster m1.log m2.log m3.log --seeds 1 --filter 'follower crashes'
+finish
