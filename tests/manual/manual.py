@@ -32,7 +32,7 @@ Quote values as in a shell. Other blocks are ignored. In shell blocks that do no
 flags of faultline commands are still checked against --help. The index must link to every
 page. Readers cannot see a fence, so a saved block has its name in its first line, or in the paragraph before it.
 A page with the comment <!-- files of PAGE --> starts with the saved blocks of that page.
-REWRITE=1 updates `output` and `from` blocks; review the prose around them afterwards.
+REWRITE=1 updates `output` and `from` blocks, and the numbers in excerpts; review the prose around them afterwards.
 """
 import difflib
 import os
@@ -55,15 +55,38 @@ class Failure(Exception):
     pass
 
 
-def check_excerpt(excerpt: str, output: str, is_loose: bool) -> None:
-    def normalise(line: str) -> str:
-        return " ".join((NUMBER.sub("0", line) if is_loose else line).split())
+def find_line(line: str, candidates: list[str], is_loose: bool) -> tuple[int, str] | None:
+    """Returns the position of the first matching candidate, and the line with that candidate's numbers."""
+    def pattern_of(part: str) -> str:
+        text = " ".join(part.split())
+        if not is_loose:
+            return re.escape(text)
+        return f"({NUMBER.pattern})".join(map(re.escape, NUMBER.split(text)))
 
-    remaining = map(normalise, output.splitlines())
+    pattern = ".*".join(map(pattern_of, line.split("…")))
+    for position, candidate in enumerate(candidates):
+        if match := re.fullmatch(pattern, " ".join(candidate.split())):
+            if not is_loose:
+                return position, line
+            numbers = iter(match.groups())
+            return position, NUMBER.sub(lambda _: next(numbers), line) if "…" in line else candidate
+    return None
+
+
+def check_excerpt(excerpt: str, output: str, is_loose: bool) -> str:
+    """Returns the excerpt. With REWRITE=1, a strict one gets the output's numbers."""
+    remaining, lines = output.splitlines(), []
     for line in excerpt.splitlines():
-        pattern = ".*".join(re.escape(part.strip()) for part in normalise(line).split("…"))
-        if line.strip(" …") and not any(re.fullmatch(pattern, candidate) for candidate in remaining):
-            raise Failure(f"this line is missing or out of order:\n{line}\nin the output:\n{output}")
+        if line.strip(" …"):
+            found = find_line(line, remaining, is_loose)
+            if not found and os.environ.get("REWRITE") == "1":
+                found = find_line(line, remaining, True)
+            if not found:
+                raise Failure(f"this line is missing or out of order:\n{line}\nin the output:\n{output}")
+            remaining = remaining[found[0] + 1:]
+            line = line if is_loose else found[1]
+        lines.append(line + "\n")
+    return "".join(lines)
 
 
 def list_tutorials(index: Path) -> list[Path]:
@@ -183,7 +206,7 @@ class Session:
             return body if self.output is None else self.output
         if "excerpt" in options:
             if self.output is not None:
-                check_excerpt(body, self.output, options["excerpt"] == "loose")
+                return check_excerpt(body, self.output, options["excerpt"] == "loose")
         elif "file" in options:
             if options["file"] in self.earlier_files:
                 raise Failure(f"this block overwrites {options['file']}, which an earlier page has made")
