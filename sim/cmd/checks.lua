@@ -6,14 +6,15 @@ local long_timeout = { timeout = 5*s }
 
 -- Retries for 30 s. The failure message includes the client's last error.
 local function retry(what, ask)
-  local deadline, answer = now() + 30*s, "none"
-  repeat
-    local ok, err = ask()
-    if ok then return end
-    answer = err and err.code or answer
-    sleep(50*ms)
-  until now() > deadline
-  local ok = false
+  local deadline, ok, answer = now() + 30*s, false, "none"
+  while not ok and now() <= deadline do
+    local result, err = ask()
+    ok = result or false
+    if not ok then
+      answer = err and err.code or answer
+      sleep(50*ms)
+    end
+  end
   expect(ok, what .. " in 30 s; last client error: " .. answer)
 end
 
@@ -26,7 +27,7 @@ local function expect_value(cli, key, value)
   retry("an acknowledged write was not read back", function()
     local err
     found, err = cli:get(key)
-    return found == value, err
+    return found == value, found == false and err -- After a value comes its record, not an error.
   end)
 end
 
