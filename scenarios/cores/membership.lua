@@ -23,6 +23,7 @@ end
 -- A transfer target campaigns immediately, possibly at the same time as other candidates.
 scenario "leaders hand over while others call elections" {
   tags = { "core", "transfer" }, seeds = 500, limit = 10*min, cluster = cluster(choose { 3, 3, 5 }),
+  network = { tcp = false },
   run = function(c)
     work(c)
     c:await_leader()
@@ -48,6 +49,7 @@ scenario "leaders hand over while others call elections" {
 
 scenario "members come and go while others fail" {
   tags = { "core", "change" }, seeds = 200, limit = 10*min, cluster = cluster(3),
+  network = { tcp = false },
   run = function(c)
     work(c)
     c:await_leader()
@@ -70,6 +72,7 @@ scenario "members come and go while others fail" {
 -- A new member knows only the initial members, but must respond to a leader that is not one of them.
 scenario "a newcomer follows a leader that came later" {
   tags = { "core", "change", "transfer" }, seeds = 20, cluster = cluster(3),
+  network = { tcp = false },
   run = function(c)
     work(c)
     c:await_leader()
@@ -90,6 +93,7 @@ scenario "a newcomer follows a leader that came later" {
 -- its learner holds.
 scenario "the only voter crashes, a learner goes on following" {
   tags = { "core", "change" }, seeds = 50, limit = 10*min, cluster = cluster(1),
+  network = { tcp = false },
   run = function(c)
     c:await_leader()
     local _ = c:add_member { learner = true, within = 60*s }
@@ -117,6 +121,7 @@ scenario "a change of members is taken back" {
   },
   -- Nothing may be lost. An early commit, which the other scenarios report, would end the run before this bug shows.
   checks = { commit = false },
+  network = { tcp = false },
   run = function(c)
     local old = c:await_leader()
     local cli = c:client { endpoints = { old }, timeout = 2*s }
@@ -136,6 +141,7 @@ scenario "a change of members is taken back" {
 scenario "a leader that hands over gives one vote in a term" {
   tags = { "core", "transfer" }, seeds = 200,
   cluster = { members = 3, pre_vote = false },
+  network = { tcp = false },
   run = function(c)
     local old = c:await_leader()
     local since = now()

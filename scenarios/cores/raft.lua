@@ -216,6 +216,7 @@ scenario "a leader fails while its snapshot is on the way to a disk" {
   cluster = { members = 3, pre_vote = random(2) == 1, snapshot_entries = random(1, 5), catchup_entries = 1 },
   -- Nothing may be lost. An early commit, which the other scenarios report, would end the run before this bug shows.
   checks = { commit = false },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader()
     if c:spare() == 0 then not_applicable("the quorums need all three members") end
@@ -247,6 +248,7 @@ scenario "what a client was told stays, though an old leader comes back" {
     monotone = false, store = false, history = false, durability = false, progress = false, assertion = false,
     ["append-only"] = false, ["catch-up"] = false,
   },
+  network = { tcp = false },
   run = function(c)
     local old, new = c:await_leader(), nil
     c:client():put("door", "open")

@@ -4,6 +4,7 @@ scenario "a snapshot overtakes a change of the configuration" {
   -- Nothing may be lost. The bound of catch-up assumes the built-in core's batching.
   seeds = 5, checks = { ["catch-up"] = false },
   cluster = { members = 5, snapshot_entries = 20, catchup_entries = 1, election = 3*s },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local leader, slow = c:leader(), c:followers()[1]

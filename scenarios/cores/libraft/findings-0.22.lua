@@ -12,6 +12,7 @@ end
 scenario "7: a request with old entries lowers a follower's commit index" {
   -- Nothing may be lost. The bound of catch-up assumes the built-in core's batching.
   seeds = 40, cluster = { snapshot_entries = 4, catchup_entries = 1 }, checks = { ["catch-up"] = false },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader()
     write(c, leader, 2)
@@ -24,6 +25,7 @@ scenario "7: a request with old entries lowers a follower's commit index" {
 
 scenario "8: a snapshot arrives while the member writes one of its own" {
   seeds = 5, cluster = { snapshot_entries = 1, catchup_entries = 1 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local leader, follower = c:leader(), c:followers()[1]
@@ -40,6 +42,7 @@ scenario "8: a snapshot arrives while the member writes one of its own" {
 
 scenario "9: a member that got a change within a batch refuses all others as the leader" {
   seeds = 5,
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local leader, follower = c:leader(), c:followers()[1]

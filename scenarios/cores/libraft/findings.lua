@@ -7,6 +7,7 @@
 scenario "1: a new leader commits entries of earlier terms by counting copies" {
   seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local old = c:await_leader()
     sleep(500*ms)
@@ -21,6 +22,7 @@ scenario "1: a new leader commits entries of earlier terms by counting copies" {
 scenario "2: what an old leader has left in its log counts as a copy" {
   seeds = 20,
   cluster = { members = 3 },
+  network = { tcp = false },
   run = function(c)
     local old, new = c:await_leader(), nil
     c:isolate(old)
@@ -44,6 +46,7 @@ scenario "2: what an old leader has left in its log counts as a copy" {
 scenario "3: a member stands for election with a snapshot that is not on its disk" {
   seeds = 20,
   cluster = { members = 3, snapshot_entries = 1, catchup_entries = 1 },
+  network = { tcp = false },
   run = function(c)
     local leader = c:await_leader()
     local behind = c:followers()[1]
@@ -62,6 +65,7 @@ scenario "4: a lone voter leads the same term again after a crash, with other en
   cluster = { members = 1 },
   -- It would end the run at the first election, before the logs diverge.
   checks = { persisted = false },
+  network = { tcp = false },
   run = function(c)
     c:await_leader()
     local _ = c:add_member { learner = true, within = 60*s }
@@ -78,6 +82,7 @@ scenario "4: a lone voter leads the same term again after a crash, with other en
 scenario "5: to take back a change of members after a snapshot ends the process" {
   seeds = 20,
   cluster = { members = 3, snapshot_entries = 5, catchup_entries = 1 },
+  network = { tcp = false },
   run = function(c)
     local old = c:await_leader()
     local cli = c:client { endpoints = { old } }
@@ -96,6 +101,7 @@ scenario "6: a leader that hands over votes twice in a term, and two are elected
   seeds = 100,
   cluster = { members = 3, pre_vote = false },
   checks = { vote = false }, -- It would end the run before the second leader appears.
+  network = { tcp = false },
   run = function(c)
     local old = c:await_leader()
     local since = now()
@@ -120,6 +126,7 @@ scenario "6: a leader that hands over votes twice in a term, and two are elected
 scenario "10: a learner that has missed its promotion never votes, and no leader is elected" {
   seeds = 10,
   cluster = { members = 2 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     sleep(6*s) -- etcd refuses a change until its peers have been connected for 5 s.
