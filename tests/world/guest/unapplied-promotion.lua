@@ -2,6 +2,7 @@
 -- the log then has two of three voters, although no survivor has applied the promotion.
 scenario "the leader fails before any survivor has applied a promotion" {
   seeds = 3, intends = { "no_quorum" }, cluster = { members = 2 },
+  network = { tcp = false },
   run = function(c)
     c:await_healthy()
     sleep(6*s)

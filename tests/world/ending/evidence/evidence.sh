@@ -33,8 +33,10 @@ verdict 3 'cli:put("k", "v"); c:load { rate = 10 }:stop()'
 lacks inputs
 verdict 0 'local load = c:load { rate = 10 }; sleep(1); load:stop()'
 
-test_case 'a condition that stays false is listed'
-verdict 0 'cli:put("k", "v"); when(function(m) return m.term > 99 end, function(m) m:crash() end)'
+test_case 'a condition that stays false is listed, and must come true if it injects a fault'
+verdict 3 'cli:put("k", "v"); when(function(m) return m.term > 99 end, function(m) m:crash() end)'
+lacks inputs
+verdict 0 'cli:put("k", "v"); when(function(m) return m.term > 99 end, function() note("late") end)'
 says 'never fired: case.lua:1'
 
 test_case 'values that would always hold'
@@ -60,24 +62,19 @@ lacks served
 verdict 3 "$wipe" --server etcd --server-binary "$etcd"
 lacks served
 
-test_case 'only an assertion after the loss excuses it'
+test_case 'only a declaration excuses it'
 verdict 3 "expect(cli:put('k', 'v')); $wipe"
-verdict 0 "expect(cli:put('k', 'v')); $wipe expect(not cli:put('k', 'w'))"
+verdict 3 "expect(cli:put('k', 'v')); $wipe expect(not cli:put('k', 'w'))"
+lacks served
 verdict 0 "cli:put('k', 'v'); for i = 1, 3 do c[i]:crash() end"
-options='tolerance = "exceeded",'
-verdict 0 "$wipe"
+for options in 'tolerance = "exceeded",' 'intends = { "no_quorum" },'; do
+    verdict 0 "$wipe"
+done
 options=''
 
-test_case 'a monitor in the background asserts no outage'
-verdict 3 "spawn(function() always(function() return #c == 3 end, { during = 5 }) end); $wipe; sleep(6)"
-verdict 3 "spawn(function() for _ = 1, 6 do expect(cli:get('k') ~= 'x'); sleep(1) end end); sleep(2); $wipe; sleep(20)"
-lacks served
-verdict 0 "$wipe; spawn(function() expect(not cli:put('k', 'w')) end); sleep(20)"
-verdict 0 "spawn(function() sleep(1); $wipe; expect(not cli:put('k', 'w')) end); sleep(20)"
-
 test_case 'an option that would be dropped'
-verdict 0 '' --scenario other --scenario case
-says 'warning: --scenario has 2 values'
+verdict 2 '' --scenario other --scenario case
+says 'no scenario matches "other"'
 verdict 2 '' --core-options x
 verdict 0 '' --scenario case --scenario case --seeds 2 --seeds 1
 
@@ -122,7 +119,11 @@ test_case 'a member that refuses to start'
 refuse='local m = c:followers()[1]; m:crash(); m:wipe(); m:restart()'
 verdict 3 "expect(cli:put('k', 'v')); $refuse; c:await_healthy()"
 lacks processes
-verdict 0 "expect(cli:put('k', 'v')); $refuse; eventually(function() return not m.alive end)"
+refuse="expect(cli:put('k', 'v')); $refuse; eventually(function() return not m.alive end)"
+verdict 3 "$refuse"
+options='intends = { "refused_start" },'
+verdict 0 "$refuse"
+options=''
 
 test_case 'unconnected leaders behind a driver'
 driver 'd.cluster, d.guarantees = { members = 3 }, { "history" }; function d.leader() return true end'
