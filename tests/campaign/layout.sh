@@ -35,7 +35,7 @@ gives 0 '^checked: .*durability' run leased.lua --seeds 1 --checks -lease
 lacks '^checked: .*leases'
 
 test_case "an exemption names its member and its consequence"
-scenario failing "c:await_healthy() c[2]:disk { error = { sync = 1 } } c:client():put('k', 'v') sleep(1)" >failing.lua
+scenario failing "c:await_healthy() c:client():put('k', 'u') c[2]:disk { error = { sync = 1 } } c:client():put('k', 'v') sleep(1)" >failing.lua
 gives 0 '^  m2 exited, which is allowed: its disk returned an error' run failing.lua --seeds 1
 lacks 'excused\|exempted'
 gives 0 '^  a process exited 2 times, which is allowed: .*first: m2 in seed 1)$' run failing.lua --seeds 2
@@ -143,7 +143,7 @@ remedy() {
 }
 remedy the-cluster-did-not-serve run several.lua --scenario unjudged --seeds 1 --db r.db
 remedy the-cluster-did-not-serve merge r.db -o merged.db
-scenario point 'at("before:sync", { nth = 100000 }, function() end) c:await_leader()' >point.lua
+scenario point 'at("before:sync", { nth = 100000 }, function(m) m:crash() end) c:await_leader()' >point.lua
 gives 3 '^ *see faultline help verdicts#an-input-was-not-used$' run point.lua --seeds 1
 has 'correct its point or options'
 scenario endless 'while true do sleep(0) end' >endless.lua

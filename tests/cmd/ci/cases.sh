@@ -162,21 +162,21 @@ job 0 '^regressions: passed' --against base.db --max-regression 20
 
 test_case "a baseline that repeats a night's sample accepts its regression, and no later one"
 project accepted
-write cost cost 'record("cost", 1)'
+write cost cost 'record("cost", 1, { better = "lower" })'
 gives 0 held run scenarios --db base.db
-write cost cost 'record("cost", c:seed() // 10000 == 1 and 5 or 1)'
+write cost cost 'record("cost", c:seed() // 10000 == 1 and 5 or 1, { better = "lower" })'
 set -- --against base.db --max-regression 20
 FAULTLINE_NIGHT=1 sharded 2 1 'went from 1 to 5' "$@"
 is "the last line" 'to accept it, record the baseline again with --retry faultline-report/nightly.db' "$(tail -n 1 out)"
 gives 0 '(110 runs)' run scenarios --db base.db --retry faultline-report/nightly.db
 job 0 '(110 runs)' "$@"
 
-write cost cost 'record("cost", c:seed() // 10000 == 1 and 9 or 1)'
+write cost cost 'record("cost", c:seed() // 10000 == 1 and 9 or 1, { better = "lower" })'
 job 1 'went from 5 to 9' "$@"
-write cost cost 'record("cost", c:seed() // 10000 == 1 and 5 or 1)'
+write cost cost 'record("cost", c:seed() // 10000 == 1 and 5 or 1, { better = "lower" })'
 night 2 0 '(200 runs)' "$@"
 is "the memory" '' "$(remembered)"
-write cost cost 'record("cost", 5)'
+write cost cost 'record("cost", 5, { better = "lower" })'
 night 3 1 '^nightly: failed with status 1' "$@"
 
 test_case "a link to a folder is followed, and one to nothing is an error"

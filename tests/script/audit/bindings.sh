@@ -9,16 +9,15 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 
 test_case "the audit needs the checker progress, within the tolerance"
 runs 0 '1 held' 'expect(c:audit { steps = { "idle" } })'
-runs 0 'not audited: any step' 'c:audit()' 'checks = { progress = false },'
-runs 0 'not audited: any step' 'c:audit()' 'tolerance = "exceeded",'
+runs 0 'not audited: any step' 'expect(not c:audit())' 'checks = { progress = false },'
+runs 0 'not audited: any step' 'expect(not c:audit())' 'tolerance = "exceeded",'
 
-test_case "only a strict scenario must complete an audit that it ignores"
+test_case "a scenario must complete an audit that it ignores"
 small='cluster = { members = 1 },' write='expect(c:client():put("k", "v"))'
 audit='c:audit { steps = { "minority" } }'
 runs 3 'no run completed the audit' "$write $audit" "$small"
 runs 0 '1 held' "$write expect(not $audit)" "$small"
 runs 0 '1 held' "$write $audit" "$small intends = { 'skipped_assertion' },"
-runs 0 '1 held' "$write $audit" 'cluster = { members = 1 },'
 runs 0 '1 held' "$write $audit" "$small tags = { 'swarm' },"
 
 [ "$(uname -m)" = x86_64 ] || skip "server binaries need x86-64"
@@ -35,8 +34,8 @@ on_driver() {
 test_case "a driver's functions decide what is audited"
 on_driver 0 "not audited: each member's copy" 'table.insert(d.guarantees, "store")' 'expect(c:audit { steps = { "idle" } })'
 on_driver 0 'idle (needs leader or status)' 'd.status = nil local values = {}
-    function d.put(_, k, v) values[k] = v return true end function d.get(_, k) return values[k] end' 'c:audit { steps = { "idle" } }'
-on_driver 0 'idle (needs a single leader)' 'd.several_leaders = true' 'c:audit { steps = { "idle" } }'
+    function d.put(_, k, v) values[k] = v return true end function d.get(_, k) return values[k] end' 'expect(not c:audit { steps = { "idle" } })'
+on_driver 0 'idle (needs a single leader)' 'd.several_leaders = true' 'expect(not c:audit { steps = { "idle" } })'
 
 test_case "a turn without two of five members is abandoned, since the driver may have other voters"
 on_driver 0 'does not say who votes' 'd.cluster = { members = 5 } local put = d.put

@@ -34,7 +34,7 @@ runs 1 'expected' 'c:await_healthy() local m = c:leader() m:stop() m:restart() c
 gives 1 'graceful stop of m.*: 0 of' explain case.lua --seed 1 --jobs 1
 
 test_case "a late reply is a missed deadline"
-gives 1 'c:await_healthy' run flapping.lua --seed 6
+gives 1 'c:await_healthy' run flapping.lua --seeds 20 --jobs 1
 lacks 'Assertion'
 
 test_case "c:await_converged waits for a stopped load's replies, but not for its locks"

@@ -9,7 +9,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 
 test_case "a reason is printed once, and so is its remedy"
 gives 3 'not judged' run "$here/cases/unused.lua" --seeds 1
-is "lines with the reason" 1 "$(grep -c 'there are four members' out)"
+is "lines with the reason" 1 "$(grep -c 'never fired in any run' out)"
 is "lines with the remedy" 1 "$(grep -c 'run more seeds' out)"
 has 'faultline help verdicts#an-input-was-not-used'
 
