@@ -15,14 +15,13 @@ runs 3 'no request succeeded' 'sleep(4*s) c:client():get("k", { rev = 99 }) c:cl
 runs 0 '1 held' "$served"
 lacks 'left out'
 
-test_case "nor are the reads of c:await_healthy, so a test of refused reads needs an intent"
+test_case "nor are the reads of c:await_healthy, so a test of refused reads needs an intent or an assertion"
 runs 3 'no request succeeded' 'c:await_healthy() c:client():get("k", { rev = 99 })'
 runs 3 'no write succeeded' 'c:await_healthy() expect(c:leader()) c:client():put("", "v")'
-for body in 'expect(c:client():get("k", { rev = 99 }) == false)' 'c:isolate(c[1]) c:client { endpoints = 1 }:get("k")'; do
-    runs 3 'no request succeeded' "c:await_healthy() $body"
-    runs 0 '1 held' "c:await_healthy() $body" 'intends = { "failed_requests" },'
-    runs 0 '1 held' "c:await_healthy() $body"
-done
+refused='c:await_healthy() c:isolate(c[1]) c:client { endpoints = 1 }:get("k")'
+runs 3 'no request succeeded' "$refused"
+runs 0 '1 held' "$refused" 'intends = { "failed_requests" },'
+runs 0 'the scenario asserts that failure' 'c:await_healthy() expect(c:client():get("k", { rev = 99 }) == false)'
 
 test_case "several clusters need an intent, and must not share a client"
 runs 3 'the members formed several clusters' "$alone" "$unstarted"
@@ -39,10 +38,11 @@ runs 0 'left out a member that was down' "$served m:crash() m:wipe()"
 runs 0 '1 held' "$served sleep(6*s) expect(c:remove_member(m))"
 lacks 'left out'
 
-test_case "a lost quorum needs an assertion that follows the loss"
+test_case "a lost quorum needs an intent"
 lose='for i = 1, 2 do c[i]:crash() c[i]:wipe() end'
 runs 3 'no quorum was alive after healing' "$served $lose"
-runs 0 'the scenario asserts the outcome' "$served $lose expect(not cli:put('k', 'w'))"
+runs 3 'no quorum was alive after healing' "$served $lose expect(not cli:put('k', 'w'))"
+runs 0 'which the scenario intends' "$served $lose" 'intends = { "no_quorum" },'
 lacks 'left out'
 
 test_case "members whose clocks stand still elect nobody, and the fault is named"

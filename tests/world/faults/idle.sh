@@ -64,7 +64,7 @@ scenario "port" { seeds = 1, run = function(c)
   c:heal()
   eventually(function() return (cli:put("k", "4")) end)
   c:cut(leader, m, { port = 2380 })
-  expect(not cli:get("k"), "the follower hears nothing from its leader")
+  expect(cli:get("k") == false, "the follower hears nothing from its leader")
 end }
 END
 on_etcd 0 '1 held' run port.lua

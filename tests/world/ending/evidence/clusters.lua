@@ -50,6 +50,7 @@ for _, others in ipairs { "up", "down" } do
 end
 
 case("split", "each member names only itself", UNSTARTED, function(c)
+  c:declare { intends = { "several_clusters" } }
   c:bootstrap(ALONE)
   sleep(4*s)
   expect(c:client { endpoints = { 1, 2, 3 } }:put("k", "v"))
@@ -90,6 +91,7 @@ case("waived", "three tokens, and an assertion of the outcome", UNSTARTED, funct
 end)
 
 case("waived", "three clusters on purpose, with a client each", UNSTARTED, function(c)
+  c:declare { intends = { "several_clusters" } }
   c:bootstrap(ALONE)
   sleep(4*s)
   for i = 1, 3 do expect(c:client { endpoints = { i } }:put("k", "v")) end

@@ -19,7 +19,7 @@ for target in gives on_etcd; do
     $target 3 '2 scenarios: 0 held' "$@" --tag missing
     not_shown '{"served":{"missing":1,"waived":0}}'
     $target 0 'not shown that one cluster served each client' "$@" --tag waived
-    has 'the scenario asserts the outcome' r.html
+    has 'the scenario asserts that failure' r.html
     not_shown '{"served":{"missing":0,"waived":1}}'
     $target 0 '2 held' "$@" --tag shown
     not_shown '{}'
