@@ -75,6 +75,7 @@ scenario "a write during the election waits for the new leader" {
     local others = shuffle(c:followers())
     local member = table.remove(others, 1)
     local client = common.pinned_to(c, member, common.patience())
+    common.put(common.client_of(c, old), "before", "v") -- A system that refutes the claim may accept no other write.
     old:crash()
     for _, other in ipairs(others) do other:pause() end -- Prolongs the election, so that a write arrives during it.
     claim("leader.queued", function()

@@ -9,12 +9,13 @@ set -eu
 image base base:1 --add "$root/scenarios/compose/sdk" --config '{"Cmd":["sleep","infinity"]}'
 mkdir project
 
-# with STATUS PATTERN KEYS [OPTION…]: a service with these further keys, from line 4 on.
+# [duration=TIME] with STATUS PATTERN KEYS [OPTION…]: a service with these further keys, from line 4 on.
 with() {
     printf 'services:\n  app:\n    image: base:1\n%s\n' "$3" | sed '4,$s/^/    /' >project/compose.yaml
     status=$1 pattern=$2
     shift 3
-    gives "$status" "$pattern" run project/compose.yaml --images images --seed 1 --jobs 1 --param duration=3s "$@"
+    gives "$status" "$pattern" run project/compose.yaml --images images --seed 1 --jobs 1 --param "duration=${duration:-3s}" "$@"
+    duration=''
 }
 
 # Refusals.
@@ -38,11 +39,11 @@ $(for i in 1 2 3 4 5 6 7; do printf 'x-%d: &a%d [' $i $i && printf '*a%d, ' $((i
 echo 'services: {app: {image: absent}}' >absent.yaml
 gives 2 'docker save $(docker compose -f absent.yaml config --images) -o images.tar' fuzz absent.yaml
 
-# Variables, from a file with a byte order mark and CRLF. The exit shows them.
-printf '\357\273\277A=file\r\nB="b ${A}" # Comment\r\nC='"'"'$A'"'"'\r\nEMPTY=\r\n' >project/.env
+# Variables, from a file with a byte order mark and CRLF. The exit shows them, as they are too short to be masked.
+printf '\357\273\277A=dot\r\nB="b ${A}" # Comment\r\nC='"'"'$A'"'"'\r\nEMPTY=\r\n' >project/.env
 show='command: [sh, -c, "echo $$V; exit 1"]
 environment: {V: "$A|${B}|$C|${EMPTY:-d}|${EMPTY-d}|${UNSET:-${A:+nested}}|$$"}'
-with 1 'exit status 1 after: file|b file|$A|d||nested|\$' "$show"
+with 1 'exit status 1 after: dot|b dot|$A|d||nested|\$' "$show"
 A=shell && export A
 with 1 'after: shell|' "$show"
 has 'replay .* --env A@[0-9a-f]\{12\}'
@@ -68,21 +69,21 @@ with 1 'app exited unexpectedly: exit status 3' 'restart: on-failure:2
 command: sh -c "exit 3"'
 with 1 'app exited unexpectedly: .*signal 11' 'restart: always
 command: sh -c "kill -SEGV $$$$"'
-with 1 'the service app keeps restarting 2 minutes after' 'restart: always
-command: sh -c "sleep 12; exit 3"' --faults none --param duration=20s
+duration=20s with 1 'the service app keeps restarting 2 minutes after' 'restart: always
+command: sh -c "sleep 12; exit 3"' --faults none
 with 1 'the service app is not healthy 2 minutes after' 'healthcheck: {test: "test ! -e /ill", interval: 1s}
 command: sh -c "sleep 7; touch /ill; exec sleep infinity"' --faults none
 with 3 'set-up has not ended after 5 minutes: app has not passed' 'healthcheck: {test: [CMD, "false"], interval: 1m}'
-with 0 'only exits and health checks were checked' 'healthcheck: {test: [CMD, "true"], interval: 2s}' \
-    --faults all --param duration=20s --verify
+duration=20s with 0 'only exits and health checks were checked' 'healthcheck: {test: [CMD, "true"], interval: 2s}' \
+    --faults all --verify
 with 0 'exit: 1 planted, 1 detected' 'command: sh -c "while sleep 1; do true; done"' --plant exit
 
 # State survives a new container on a bind, but not on an anonymous volume. /seen shows that there was an earlier start.
 keeps='volumes: [./seen:/seen, VOLUME]
 command: sh -ec "test ! -e /seen/it || cat /state/it; touch /state/it; sync; touch /seen/it; exec sleep infinity"'
-with 1 "app exited unexpectedly: .*/state/it" "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults recreate --param duration=20s
-with 0 'injected: .* recreate' "$(echo "$keeps" | sed s,VOLUME,./state:/state,)" --faults recreate --param duration=20s
-with 0 'injected: .* power_off' "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults blackout --param duration=20s
+duration=20s with 1 "app exited unexpectedly: .*/state/it" "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults recreate
+duration=20s with 0 'injected: .* recreate' "$(echo "$keeps" | sed s,VOLUME,./state:/state,)" --faults recreate
+duration=20s with 0 'injected: .* power_off' "$(echo "$keeps" | sed s,VOLUME,/state,)" --faults blackout
 echo 'scenario "case" { run = function(c) c[1]:recreate() end }' >case.lua
 gives 2 'm1 is not a service of a Compose file' run case.lua --seed 1
 

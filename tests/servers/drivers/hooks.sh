@@ -123,7 +123,8 @@ plays 1 'write lost' "$force; cli:get('k'); expect(cli:put('new', 'v')); c[1]:cr
 given 'only a spoilt bootstrap excuses an exit' 'd.programs = { "./echo", "false" }
     function d.start(m) return m.token == "bad" and { "false" } or old.start(m) end'
 wipe='for i = 1, 3 do c[i]:crash(); c[i]:wipe() end'
-plays 0 'refused to start as configured' "$wipe; c:bootstrap { token = 'new', member = { [3] = { token = 'bad' } } }"
+plays 0 'refused to start as configured' "$wipe; c:bootstrap { token = 'new', member = { [3] = { token = 'bad' } } }" \
+    'intends = { "refused_start" },'
 plays 1 'exited unexpectedly' "$wipe; c:bootstrap { token = 'bad' }"
 
 # with_term NAME EXPRESSION: members report that term, where `t` is the true one.

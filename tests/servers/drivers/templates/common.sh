@@ -17,10 +17,11 @@ short() { printf 'return {\n  start = [[%s]],\n  put = [[%s]],\n  get = [[%s]],\
 # kv OPTIONS [FIELDS]: d.lua drives kv.py.
 kv() { short "./kv.py {id} {count} $1" ':7000 PUT {key} {value}' ':7000 GET {key}' "${2:-}"; }
 
-# plays STATUS PATTERN BODY [ARGUMENT…]: runs one seed on d.lua.
+# [options=FIELDS] plays STATUS PATTERN BODY [ARGUMENT…]: runs one seed on d.lua.
 plays() {
-    printf 'scenario "case" { seeds = 1, run = function(c) c:await_healthy(); local cli = c:client {}; %s end }\n' "$3" >case.lua
-    want=$1 text=$2
+    printf 'scenario "case" { seeds = 1, %srun = function(c) c:await_healthy(); local cli = c:client {}; %s end }\n' \
+        "${options:+$options, }" "$3" >case.lua
+    want=$1 text=$2 options=''
     shift 3
     gives "$want" "$text" run case.lua --jobs 1 --server d.lua "$@"
 }

@@ -36,7 +36,7 @@ plays 0 '1 held' 'for i = 1, 5 do expect(cli:put("k" .. i, "v")) end; c[1]:power
 
 test_case "/dev/shm is in memory"
 store /dev/shm
-plays 0 '1 held' 'c[1]:disk { error = { write = 1, sync = 1 } }; expect(cli:put("k", "v"))'
+options='intends = { "idle_fault" }' plays 0 '1 held' 'c[1]:disk { error = { write = 1, sync = 1 } }; expect(cli:put("k", "v"))'
 
 test_case "a boot empties /run, except for what was installed; a restart of the program does not"
 echo 'scenario "run" { seeds = 3, run = function(c)
