@@ -2,6 +2,7 @@
 experiment "lags" {
   grid = { size = { 3, 5 }, lag = { 1, 10, 100 }, mode = { "a", "b" } },
   seeds = 8,
+  intends = { "ignored_option" }, -- `mode` only makes panels.
   cluster = { members = 1 },
   run = function(_, p)
     for _ = 1, 4 do record("wait", p.lag * ms * (1 + random() / p.size)) end

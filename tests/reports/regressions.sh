@@ -10,9 +10,9 @@ cat >metrics.lua <<'END'
 local slow, rate, leak = param("slow", 1.0), param("rate", 1.0), param("leak", 0)
 scenario "a <server>" { seeds = 8, cluster = { members = 1 }, run = function()
   record("failover_time", slow * (1 + random()))
-  record("writes_per_second", rate * 100)
-  record(param("name", "threads_gained"), leak)
-  for i = 1, 20 do record("noise" .. i, 1 / (1.001 - random())) end
+  record("writes_per_second", rate * 100, { better = "higher" })
+  record("threads_gained", leak, { better = "lower" })
+  for i = 1, 20 do record("noise" .. i, 1 / (1.001 - random()), { better = "lower" }) end
   local level = random() -- Many values, but only one independent draw.
   for _ = 1, 50 do record("latency", level) end
 end }
@@ -46,10 +46,11 @@ compares 1 'regressed .* writes_per_second' run metrics.lua --param rate=0.79
 test_case "any significant growth from zero regresses"
 compares 1 'regressed .* threads_gained' run metrics.lua --param leak=1
 
-test_case "a name gives the direction"
-for pair in Throughput:0 successes:0 fsyncs_per_second:1 failed_writes_per_second:1 served_after:1; do
-    ends 0 run metrics.lua --param "name=${pair%:*}" --db named.db --jobs 1
-    ends "${pair#*:}" run metrics.lua --param "name=${pair%:*}" --param leak=1 --against named.db --max-regression 20
+test_case "only the name of a duration gives a direction"
+echo 'scenario "n" { seeds = 8, run = function() record(param("name", ""), param("value", 1)) end }' >named.lua
+for pair in Throughput:3 failed_writes_per_second:3 served_after:1; do
+    ends 0 run named.lua --param "name=${pair%:*}" --db named.db --jobs 1
+    ends "${pair#*:}" run named.lua --param "name=${pair%:*}" --param value=2 --against named.db --max-regression 20
 done
 
 test_case "a comparison that cannot fail is not judged"

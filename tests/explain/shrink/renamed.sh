@@ -18,7 +18,7 @@ echo 'return function(n, last) expect(n > last) end' >rises.lua
 shrinks() {
     test_case "$1"
     write_case 'local app, last, n = c:app { "counter" }, 0, 1
-        local function fail() expect(false) end
+        function fail() expect(false) end
         require("rises")(1, 0)
         expect(n > last)
         app:on("^'"${2:-issued (%d+)}"'", function(_, text)

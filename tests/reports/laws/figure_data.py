@@ -23,9 +23,10 @@ def sweep(figures, status=0, grid="x = { 1, 2, 3 }, k = { 1, 2 }", expect="", bo
     write("bin/gnuplot", f"#!/bin/sh\n{gnuplot}\n")
     os.chmod("bin/gnuplot", 0o755)
     listed = ", ".join(f"{{ name = '{name}', {options} }}" for name, options in figures.items())
+    factors = "".join(f" * (tonumber(p.{axis}) or 1)" for axis in "xk" if re.search(rf"\b{axis} = ", grid))
     write("e.lua", f"""experiment 'e' {{ grid = {{ {grid} }}, seeds = 2, cluster = {{ members = 1 }}, figure = {{ {listed} }},
-        expect = {{ {expect} }}, run = function(c, p)
-          record('y', {FACTOR} * (tonumber(p.x) or 1) * (tonumber(p.k) or 1)) record('zero', 0) {body} end }}""")
+        expect = {{ {expect} }}, intends = {{ 'ignored_option' }}, run = function(c, p)
+          record('y', {FACTOR}{factors}) record('zero', 0) {body} end }}""")
     return faultline(status, "sweep", "e.lua", "-o", "out", "--jobs", 1, *more, PATH=f"{os.getcwd()}/bin:{os.environ['PATH']}", **environment)
 
 
@@ -385,7 +386,7 @@ def test_only_a_misspelt_metric_gets_a_suggestion():
 
 def test_experiments_of_different_files_have_their_own_tables():
     for name, line_number in ("a", 1), ("b", 1), ("c", 2):
-        write(f"{name}.lua", "\n" * line_number + f"experiment '{name}' {{ seeds = 1, grid = {{ x = {{ 1, 2 }} }}, run = function() record('y', 1) end }}")
+        write(f"{name}.lua", "\n" * line_number + f"experiment '{name}' {{ seeds = 1, grid = {{ x = {{ 1, 2 }} }}, run = function(_, p) record('y', p.x) end }}")
     faultline(0, "sweep", ".", "--jobs", 1, "--html", "all.html")
     same(read("all.html").split('<h2 id="experiments">')[1].split("<h2")[0].count("<section"), 3)
 
