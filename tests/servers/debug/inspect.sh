@@ -28,7 +28,7 @@ on_subject 0 '^m1:101 ' --at m1:101@1s --stacks
 
 # The default is the violation. A process that has died is shown at its last instruction.
 on_subject 1 'exited unexpectedly' --param last=crash --stacks
-in_order 'thread [0-9]+ "subject": running' '^    fail_if_asked ' '^    put ' 'signal 11' '^debug it: .* debug last$'
+in_order 'thread [0-9]+ "subject": running' '^    fail_if_asked ' '^    put ' 'signal 11' '^find its cause: .* explain last$'
 on_subject 1 ' debug puts.lua --seed 1 .* --param last=crash' --param last=crash -v
 on_subject 1 'v6' --param last=abort --run 'grep -a -o "v[0-9]" store'
 on_subject 1 '^m2:100 ' --param last=crash --at m2 --stacks
@@ -64,7 +64,7 @@ done
 
 # A scenario's reads leave the digest as it is, although the mapping has a store that the disk has not seen.
 body='READS; expect(c:client():put("k", "v1")); m:power_off(); READS; m:restart()'
-case_of "$(echo "$body" | sed 's/READS/expect(true)/g')"
+case_of "$(echo "$body" | sed 's/READS/expect(m.id == 1)/g')"
 on_case 0 '^held'
 plain=$(digest out)
 case_of "$(echo "$body" | sed 's|READS|expect(m:read_file("/data/store"):find("M") and m:list_files("/data")[1] == "store")|g')"
@@ -81,7 +81,7 @@ on_case 2 'expected an absolute path'
 
 # Hangs, in the report of a campaign, of a replay and in Markdown.
 gives 1 '^progress: ' run puts.lua --server ./driver.lua --param last=deadlock --jobs 1 --db results.db
-in_order '^stacks at the end' '^m1:[0-9]+ /opt/bin/subject' 'in futex: .*fail_if_asked < put < serve' '^replay it with'
+in_order '^stacks at the end' '^m1:[0-9]+ /opt/bin/subject' 'in futex: .*fail_if_asked < put < serve' '^debug it: .* debug last$'
 ends 1 report results.db -o results.json -o results.html
 for file in results.json results.html; do has 'fail_if_asked' $file; done
 on_subject 1 'in futex: .*fail_if_asked < put' --param last=deadlock --md

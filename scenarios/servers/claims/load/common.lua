@@ -5,6 +5,10 @@ local common = {}
 ---@type integer
 common.SEEDS = 3
 
+---For a scenario whose only assertion is that of `expect_service`, which demands nothing without failover or a quorum.
+---@type string[]
+common.MAY_DEMAND_NOTHING = { "skipped_assertion" }
+
 ---Waits until every member serves, then starts a workload. Each member also gets a client that writes new keys, because
 ---an overwritten key no longer shows that an earlier write was lost.
 ---@param c faultline.cluster

@@ -2,7 +2,7 @@
 local common = require "common"
 
 scenario "a minority of followers fails" {
-  needs = { "replication" }, seeds = common.SEEDS,
+  needs = { "replication" }, seeds = common.SEEDS, intends = common.MAY_DEMAND_NOTHING,
   run = function(c)
     common.begin(c)
     local rest = c:majority()

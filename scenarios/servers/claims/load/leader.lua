@@ -2,7 +2,7 @@
 local common = require "common"
 
 scenario "the leader crashes" {
-  seeds = common.SEEDS,
+  seeds = common.SEEDS, intends = common.MAY_DEMAND_NOTHING,
   run = function(c)
     local leader, rest = common.begin(c), c:followers()
     common.kill { leader }
@@ -11,7 +11,7 @@ scenario "the leader crashes" {
 }
 
 scenario "the leader pauses" {
-  seeds = common.SEEDS,
+  seeds = common.SEEDS, intends = common.MAY_DEMAND_NOTHING,
   run = function(c)
     local leader, rest = common.begin(c), c:followers()
     leader:pause()

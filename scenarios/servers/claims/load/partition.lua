@@ -2,7 +2,7 @@
 local common = require "common"
 
 scenario "the leader is on the majority side" {
-  needs = { "replication" }, seeds = common.SEEDS,
+  needs = { "replication" }, seeds = common.SEEDS, intends = common.MAY_DEMAND_NOTHING,
   run = function(c)
     local leader = common.begin(c)
     local rest, cut = c:majority(), c:minority()
@@ -13,7 +13,7 @@ scenario "the leader is on the majority side" {
 }
 
 scenario "the leader is on the minority side" {
-  needs = { "replication" }, seeds = common.SEEDS,
+  needs = { "replication" }, seeds = common.SEEDS, intends = common.MAY_DEMAND_NOTHING,
   run = function(c)
     local leader, rest = common.begin(c), c:followers()
     c:isolate(leader)
