@@ -62,7 +62,7 @@ scenario "prints" { run = function(c)
 end }
 END
 mkdir reports
-hidden='${login/one} ${login/two} ${login/two} ${login/one}=='
+hidden='${login/one} ${login/two} ${login/two} ${login/one}'
 set -- case.lua --deployment pods.yaml --deployment secret.yaml --images images --seed 1
 gives 1 "$hidden" run "$@" --jobs 1 --db reports/r.db --html reports/r.html --junit reports/r.xml --json reports/r.json
 has 'sidecars of app are left out.*metrics (pods.yaml:11)'

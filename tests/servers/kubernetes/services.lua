@@ -50,7 +50,7 @@ case("a terminating pod takes connections while it serves, and no other is ready
 end)
 
 case("the name server answers as CoreDNS does", function(sh)
-  expect(sh("user-0", ask "alias"):match "^web", "ExternalName")
+  expect(sh("user-0", ask "alias"):match "^web", "an ExternalName resolves")
   expect(sh("user-0", "nslookup -type=srv _http._tcp.front-end" .. DOMAIN):find(" 80 front-end" .. DOMAIN, 1, true))
   local all = sh("user-0", "nslookup -type=srv pods" .. DOMAIN)
   expect(all:find "8080 web%-0" and all:find "9090 web%-1")
