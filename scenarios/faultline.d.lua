@@ -1301,7 +1301,7 @@ local handle = {}
 ---@return any
 function handle:await() end
 
----`handle:cancel()`: end the task, whose result is then the error "canceled"; a request that it has sent goes on
+---`handle:cancel()`: end the task, whose result is then the error "canceled"; a request that it has sent goes on, but a wait for a lock or an election is withdrawn
 function handle:cancel() end
 
 ---@class faultline.backup
