@@ -3,4 +3,4 @@
 
 if offers("revisions") or offers("native") or not offers("registers") then return end
 
-require "programs.snapshots" ()
+return require "programs.snapshots" ()

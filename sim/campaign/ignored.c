@@ -87,11 +87,29 @@ static bool is_ours(const char *path)
     return campaign_is_shipped(path) || sim_ends_with(path, ".d.lua");
 }
 
+/* The Lua language server's mark for a file that has only annotations. */
+static bool is_meta(const struct script_file *file)
+{
+    static const char mark[] = "---@meta";
+    struct script_text text;
+    if (!script_text_of(file, 0, &text)) {
+        return false;
+    }
+    for (size_t start = 0; start + strlen(mark) <= text.bytes.size; start++) {
+        bool begins_line = start == 0 || text.bytes.data[start - 1] == '\n';
+        if (begins_line && memcmp(text.bytes.data + start, mark, strlen(mark)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool campaign_ignore_file(struct campaign_plan *plan, const struct campaign_plan_options *options,
                           const struct script_file *empty, const char *path, char error[SCRIPT_TEXT_MAX])
 {
     struct stat file;
-    if (is_ours(path) || stat(path, &file) != 0 || is_in_options(options, &file) || is_module(plan, &file)) {
+    if (is_ours(path) || is_meta(empty) || stat(path, &file) != 0 || is_in_options(options, &file) ||
+        is_module(plan, &file)) {
         return true;
     }
 

@@ -46,6 +46,7 @@ gives 1 "$undeclared" run skipped
 test_case "modules, the files of options and an editor's definitions are used"
 mkdir -p project/lib
 echo 'return {}' | tee project/early.lua project/lib/late.lua project/cluster.lua >project/faultline.d.lua
+echo '---@meta' >project/types.lua
 echo 'local _ = require "early"
 scenario "a" { seeds = 1, run = function(c) local _ = require "lib.late" c:await_healthy() end }' >project/a.lua
 gives 0 held run ./project/ --cluster project/cluster.lua
