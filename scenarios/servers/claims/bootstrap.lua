@@ -91,8 +91,8 @@ scenario "the old token after a partial wipe loses data silently" {
     common.wipe(wiped)
     if common.is_etcd then
       c:bootstrap { only = { wiped[1] } }
-      eventually(function() return wiped[1].exit end)
-      expect(wiped[1].exit:find("has already been bootstrapped"), "a running peer exposes the wiped member")
+      -- A running peer exposes the wiped member.
+      eventually(function() return wiped[1].exit and wiped[1].exit:find("has already been bootstrapped") end)
     end
     leader:crash()
     c:bootstrap { only = wiped }

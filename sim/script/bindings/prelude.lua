@@ -289,6 +289,10 @@ local JOIN_RETRY_DELAY = 1
 ---@type fun(c: faultline.cluster, members: faultline.member[], joining: faultline.joining): table?
 local function supervise_join(c, members, joining)
   local give_up = now() + joining.within
+  for _, m in ipairs(members) do
+    -- A fault of --exhaust can end a member within the call that starts it. Any wait lasts until its restart.
+    if not m.alive then sleep(0) end
+  end
   local _, refused = native.arrived(c, joining.call, members, joining.within)
   while #refused > 0 and now() + 2 * JOIN_RETRY_DELAY < give_up do
     sleep(JOIN_RETRY_DELAY)
