@@ -17,7 +17,7 @@ compares() {
     want=$1 text=$2
     write_case "c:await_healthy()
         local cli = c:client { timeout = 1*s }
-        cli:put('probe', ('x'):rep(70))
+        expect(cli:put('probe', ('x'):rep(70)))
         note('at ' .. now())
         local is_first = tostring(now()) == '${moment:-}'
         local is_base = #cli:get('probe') == 70

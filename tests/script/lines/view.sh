@@ -57,9 +57,10 @@ has '^> .* get "color" ← ok, "red"'
 has '^> .* put "color" = "blue" ← ok'
 
 test_case "a witness has its rows among the requests of a load"
-runs 1 '^history: stale result' 'local old = c:await_leader()
+echo 'scenario "case" { cluster = { read = "lease" }, run = function(c) local old = c:await_leader()
   c:load { clients = 3, rate = 60, pinned = true, keys = 2, timeout = 500*ms }
-  sleep(1*s) c:isolate(old) old:stall { timer = 10*s } sleep(6*s)' 'cluster = { read = "lease" },'
+  sleep(1*s) c:isolate(old) old:stall { timer = 10*s } sleep(6*s) end }' >case.lua
+gives 1 '^history: stale result' run case.lua --seed 2 --jobs 1
 is "marked replies" 2 "$(grep -c '^> .* ← ok' out)"
 
 test_case "a poll shows each of its few values"
