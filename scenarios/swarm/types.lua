@@ -52,3 +52,5 @@
 
 ---`m` is a random follower. Returns false if the sequence does not apply.
 ---@alias swarm.sequence fun(s: swarm.state, leader: faultline.member, m: faultline.member, cli: faultline.client): any
+
+return {}
