@@ -7,7 +7,7 @@
  *
  *   phase       waits for                                        deadline
  *   SCRIPT      the script's last task                           the scenario's time limit
- *   GRACE       applications that were just stopped or started   10 s
+ *   GRACE       processes that were just stopped or started      10 s
  *   HELD        the recovery in a trial of --exhaust             the trial's own; other runs skip it
  *   CONVERGE    a leader, the final write and equal logs         the bound
  *   PROBE       every member to serve                            the patience
@@ -29,10 +29,10 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/client/lease_host.h"
-#include "sim/world/disk/bandwidth.h"
 #include "sim/world/client/final_reads.h"
 #include "sim/world/client/lease_reader.h"
 #include "sim/world/data/durations.h"
+#include "sim/world/disk/bandwidth.h"
 #include "sim/world/ending/convergence.h"
 #include "sim/world/ending/each_member.h"
 #include "sim/world/ending/evidence/grace.h"
@@ -43,6 +43,7 @@
 #include "sim/world/ending/rules/final_write.h"
 #include "sim/world/ending/rules/waiting.h"
 #include "sim/world/ending/stall.h"
+#include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 #include "sim/world/member_options.h"
 #include "sim/world/steps/steps.h"
@@ -233,6 +234,17 @@ static void wait_until(struct sim_world *world, uint64_t deadline_ns)
     (void)sim_world_at(world, deadline_ns, wake, NULL);
 }
 
+/* The healing can restart a member only after its graceful stop has ended. */
+static bool has_stopping_process(const struct sim_world *world)
+{
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        if (sim_fault_is_stopping(world, number)) {
+            return true;
+        }
+    }
+    return sim_grace_has_stopping(world);
+}
+
 static void begin_grace(struct sim_world *world)
 {
     struct sim_ending *ending = world->ending;
@@ -243,7 +255,7 @@ static void begin_grace(struct sim_world *world)
     if (ending->restart_deadline_ns > world->now_ns) {
         wait_until(world, ending->restart_deadline_ns);
     }
-    if (sim_grace_has_stopping(world)) {
+    if (has_stopping_process(world)) {
         wait_until(world, ending->stop_deadline_ns);
     }
 }
@@ -257,7 +269,7 @@ bool sim_ending_may_heal(struct sim_world *world)
     assert(ending->phase == GRACE);
 
     if (!ending->is_grace_over) {
-        bool awaits_exit = world->now_ns < ending->stop_deadline_ns && sim_grace_has_stopping(world);
+        bool awaits_exit = world->now_ns < ending->stop_deadline_ns && has_stopping_process(world);
         if (awaits_exit || world->now_ns < ending->restart_deadline_ns) {
             return false;
         }
