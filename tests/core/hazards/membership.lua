@@ -269,6 +269,7 @@ scenario "a crash at every point of a change" {
     sleep(4*s)
     c:await_leader { within = 20*s }
     expect(cli:get("a") == "1", "the acknowledged write survives")
+    struck = true -- Nothing would restart a member that is struck during the final checks.
   end,
 }
 

@@ -48,11 +48,11 @@ test_case "a restore that loses a write, or that fails, has a diagnosis"
 write_restore() {
     printf 'scenario "x" { run = function(c) c:await_healthy() local backup = c:backup(c:leader())
   c:client():put("k", "v")
-  for _, m in ipairs(c:members()) do m:crash() end expect(c:restore(backup, { %s })) end }\n' "$1" >restore.lua
+  for _, m in ipairs(c:members()) do m:crash() end expect(c:restore(backup, { %s })) %s end }\n' "$1" "${2:-}" >restore.lua
 }
 if [ -z "$target" ]; then
-    write_restore ''
-    gives 1 '^durability: ' run restore.lua --seed 1
+    write_restore '' 'expect(c:client():get("k") == "v")'
+    gives 1 '^expect: ' run restore.lua --seed 1
     has 'm1 was restored from a backup at line 3$'
     has 'taken at line 1, so it lacks what followed, up to the put "k" = "v" (revision 2)$'
 fi
@@ -80,15 +80,10 @@ if [ -z "$target" ] || "$etcd" --version | grep -q 'Version: 3\.4\.'; then
     gives 1 'm3 is not connected to m1$' run replace.lua --seed 1 "$@"
     has 'm3 lost power at line 5$'
 fi
-
-test_case "a renewal without a leader differs as the table of differences says"
-if [ -z "$target" ]; then
-    gives 1 '^why: renew lease .* with "no leader"$' run renewal.lua --seed 1
-else
-    gives 0 '1 held' run renewal.lua --seed 1 "$@"
-fi
-has '^| A renewal without a leader |' "$tests/../../../scenarios/manual/limitations.md"
 has '^| An addition after a voter has lost power |' "$tests/../../../scenarios/manual/limitations.md"
+
+test_case "a renewal without a leader times out on both targets"
+gives 0 '1 held' run renewal.lua --seed 1 "$@"
 
 test_case "an assertion about no request has no diagnosis, and Faultline's own reads are none"
 echo 'scenario "x" { run = function(c) c:await_healthy() c[1]:crash() expect(1 + 1 == 3) end }' >own.lua

@@ -57,7 +57,7 @@ scenario "tools run beside a lease bug" {
   seeds = 3,
   run = function(c)
     c:await_healthy()
-    spawn(function() c:exec({ "etcdctl", "watch", "other" }, { within = 10*s }) end)
+    spawn(function() local _ = c:exec({ "etcdctl", "watch", "other" }, { within = 10*s }) end)
     etcdctl(c, "--command-timeout", "3s", "put", "other", "v")
     local old, other = c:leader(), c:followers()[1]
     old:pause()
@@ -84,7 +84,7 @@ scenario "tools change what they name" {
     etcdctl(c, "del", "c0", "c2")
     etcdctl(c, "del", "y", "--from-key")
     etcdctl(c, "lease", "revoke", ("%x"):format(lease.id))
-    c:exec({ "etcdctl", "lock", "door" }, { within = 1*s })
+    local _ = c:exec({ "etcdctl", "lock", "door" }, { within = 1*s })
     expect(client:get("a") == "-1" and client:get("leased") == nil and client:get("z") == nil)
   end,
 }

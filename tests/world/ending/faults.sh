@@ -7,7 +7,7 @@ set -eu
 . "$(dirname "$0")/on_kv.sh"
 
 on_kv 0 '^faults injected: 1 crash, 2 pause, 1 storm$' \
-    'm:pause() m:resume() m:pause() m:crash() m:restart() c:network { latency = 5*ms }' --json r.json --html r.html --db r.db
+    'm:pause() sleep(1) m:resume() m:pause() m:crash() m:restart() c:network { latency = 5*ms }' --json r.json --html r.html --db r.db
 has '"link change": 1' r.json
 "$faultline" report r.db -o stored.html
 for page in r.html stored.html; do has '1 crash, 2 pause, 1 storm' $page; done

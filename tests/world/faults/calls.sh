@@ -25,7 +25,7 @@ done
 
 test_case "elsewhere it is an error with the line"
 for call in 'sleep(1, 2)' 'cli:get("k", {}, 1)' 'c:heal(m)' 'c:replace_member(c:followers()[1], {}, 1)' \
-    'json.encode(1, 2)' 'expect(true, "found %d", 1)' 'sometimes("a", true, 1)' 'cli:async("get", "k", {}, 1):await()'; do
+    'json.encode(1, 2)' 'expect(m.alive, "found %d", 1)' 'sometimes("a", true, 1)' 'cli:async("get", "k", {}, 1):await()'; do
     runs 2 'case.lua:1: argument . would be ignored' "$start $call"
 done
 runs 2 'case.lua:1: cli:txn: .*key .*5' "$start cli:txn { success = { { 'put', 'k', 'v', {}, 1 } } }"

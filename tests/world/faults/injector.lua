@@ -82,7 +82,8 @@ scenario "a link can be slowed more often than the simulation has slots for link
   expect(not is_fast())
 end }
 
-scenario "a repair does not restart a machine that another fault has killed" { seeds = 1, run = function(c)
+scenario "a repair does not restart a machine that another fault has killed" {
+  seeds = 1, intends = { "idle_fault" }, run = function(c)
   local m = connect(c)
   local crash = c:inject("crash", { on = m })
   expect(select(2, c:inject("pause", { on = m })) == m.name .. " is down")

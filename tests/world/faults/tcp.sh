@@ -25,8 +25,8 @@ done
 
 test_case "an explicit deadline is not extended, nor a default one during a cut"
 cut='c:await_healthy() c:isolate(c:members()) sleep(60*s)'
-runs 1 'within 30s' "$cut c:heal() c:await_leader { within = 30*s }" 'network = { tcp = true },'
-runs 1 'within [0-9]*s$' "$cut c:await_leader()" 'network = { tcp = true },'
+runs 1 'within 30s' "$cut c:heal() c:await_leader { within = 30*s }"
+runs 1 'within [0-9]*s$' "$cut c:await_leader()"
 
 test_case "an external core"
 mkdir faultline
@@ -35,8 +35,8 @@ cp "$cases/../../../../sim/world/guest/core.h" faultline
 gives 0 ' 1 held' run "$cases/random.lua" --core ./paxos.so --seeds $seeds --jobs 1
 
 test_case "wrong options"
-runs 2 'found a change of .tcp.' 'c:network { tcp = true }'
-runs 2 'found a change of .tcp.' 'c:link(c[1], c[2], { tcp = false })' 'network = { tcp = true },'
-runs 2 'read_timeout: found a network without' '' 'network = { read_timeout = 5*s },'
+runs 2 'found a change of .tcp.' 'c:network { tcp = true }' 'network = { tcp = false },'
+runs 2 'found a change of .tcp.' 'c:link(c[1], c[2], { tcp = false })'
+runs 2 'read_timeout: found a network with .tcp = false' '' 'network = { tcp = false, read_timeout = 5*s },'
 runs 2 'mtu: found 20' 'c:network { mtu = 20 }'
 finish

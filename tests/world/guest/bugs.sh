@@ -48,5 +48,5 @@ finds history 4 largest_minority even-read-quorum
 finds commit 3 remove_leader removed-leader-counted
 finds 'commit\|history\|state-machine' 3 largest_minority learner-counted
 finds configuration 5 two_removals concurrent-removals
-finds vote 3 client_failover snapshot-clears-vote
+finds vote 3 repeated_power_loss snapshot-clears-vote
 finish

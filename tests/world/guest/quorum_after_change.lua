@@ -1,5 +1,6 @@
 -- The leader is cut off after a membership change, so it must not commit.
-scenario "a write without a quorum" { seeds = 3, cluster = { members = 3 }, run = function(c)
+scenario "a write without a quorum" {
+  seeds = 3, cluster = { members = 3 }, intends = { "failed_requests" }, run = function(c)
   c:await_leader()
   local added = c:add_member { learner = true }
   if param("grow", false) then expect(c:add_member {}) end

@@ -73,6 +73,12 @@ Test(check_evidence, a_detail_does_not_change_the_kind)
     cr_assert_eq(round_trip("used writes twice").kind, CHECK_EVIDENCE_OTHER);
 }
 
+/* No verdict depends on these any more: all bounds are strict, and a results file has the counts of each `sometimes`. */
+static bool is_retired(const char *name)
+{
+    return strcmp(name, "strict bounds") == 0 || strstr(name, "used sometimes: ") == name;
+}
+
 Test(check_evidence, each_name_in_a_released_results_file_has_a_kind)
 {
     glob_t files;
@@ -87,7 +93,7 @@ Test(check_evidence, each_name_in_a_released_results_file_has_a_kind)
                                  NULL);
         while (row && sqlite3_step(row) == SQLITE_ROW) { /* The first releases have no such table. */
             const char *name = (const char *)sqlite3_column_text(row, 0);
-            cr_assert_neq(round_trip(name).kind, CHECK_EVIDENCE_OTHER, "%s", name);
+            cr_assert_eq(round_trip(name).kind == CHECK_EVIDENCE_OTHER, is_retired(name), "%s", name);
             name_count++;
         }
         (void)sqlite3_finalize(row);

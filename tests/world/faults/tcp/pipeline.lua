@@ -10,7 +10,7 @@ for _, case in ipairs {
   { name = "at once under a light load", rate = 10 },
   { name = "at once if only its process died", fault = "crash" },
   { name = "at once after a read timeout", network = { tcp = true, rtt = 70*ms, read_timeout = 5*s } },
-  { name = "at once without tcp", network = { rtt = 70*ms } },
+  { name = "at once without tcp", network = { tcp = false, rtt = 70*ms } },
 } do
   scenario("a former leader serves again " .. case.name) {
     network = case.network or FAR,

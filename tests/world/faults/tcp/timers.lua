@@ -76,7 +76,7 @@ scenario "a connection gives up after 15 timeouts" {
 }
 
 for _, case in ipairs {
-  { name = "at once without tcp", network = {}, cut = 8*s, least = 0, most = 0.5 },
+  { name = "at once without tcp", network = { tcp = false }, cut = 8*s, least = 0, most = 0.5 },
   { name = "at the next retransmission", cut = 8*s, least = 5, most = 6 },
   { name = "after more than the checkers' usual bound", cut = 110*s, least = 50, most = 56 },
   { name = "at once after keepalive has ended its connections", cut = 170*s, least = 0, most = 0.5 },
