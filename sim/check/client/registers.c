@@ -73,6 +73,11 @@ static void adopt_value(const struct reply *reply, struct seen_key *key, const s
     }
 }
 
+static bool is_heard(const struct check_clients *clients, enum check_judge checker)
+{
+    return (clients->check->plan.black_box & ~clients->check->muted) >> checker & 1;
+}
+
 /* Replicas may lag, so only a difference that outlasts the grace period is a violation. */
 static void compare_final(const struct reply *reply, struct seen_key *key, struct seen_value value)
 {
@@ -91,7 +96,7 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
                 clients->needs_final_round = true;
             } else {
                 check_registers_report_disagreement(clients, key, (struct seen_copy){member, value});
-                plain->is_damaged = true;
+                plain->is_damaged = is_heard(clients, CHECK_STORE); /* Otherwise the searches must report it. */
             }
         } else if (plain->unconfirmed > 0) {
             /* If any replica may answer a read, one round can agree by chance. */
@@ -432,11 +437,6 @@ static void fill_recording(const struct check_clients *clients, enum check_judge
     recording->key_count = (uint32_t)clients->keys.count;
     free(operations);
     free(events);
-}
-
-static bool is_heard(const struct check_clients *clients, enum check_judge checker)
-{
-    return (clients->check->plan.black_box & ~clients->check->muted) >> checker & 1;
 }
 
 static void settle(struct check_clients *clients, struct seen_access *access, enum check_exemption exemption)
