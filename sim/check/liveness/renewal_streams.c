@@ -8,7 +8,7 @@
  * member answered a renewal of the stream in that way. */
 #define LATEST_ANSWER UINT64_MAX
 #define LATEST_ERROR (UINT64_MAX - 1)
-#define LATEST_DELAYED (UINT64_MAX - 2) /* The renewal had arrived before the fault-free period. */
+#define LATEST_DELAYED (UINT64_MAX - 2) /* It had arrived before the fault-free period, or was queued too long. */
 
 static void note(struct check *check, uint64_t now, uint32_t member, uint32_t client, uint64_t id)
 {
@@ -30,6 +30,14 @@ void check_stream_request(struct check *check, uint64_t now, uint32_t member, ui
     }
 }
 
+/* A client renews a third of the TTL after the last reply. So a lease lapses only if this renewal or the one before it
+ * takes another third, and here the renewals of other leases were served first. */
+static bool was_queued_too_long(const struct check *check, uint64_t now, const struct check_question *renewal,
+                                uint64_t ttl_ns)
+{
+    return check_stream_turn_ns(check, now, renewal) > renewal->since_ns && now - renewal->since_ns >= ttl_ns / 3;
+}
+
 void check_stream_response(struct check *check, uint64_t now, uint32_t member, uint32_t client,
                            const struct wire_response *response)
 {
@@ -40,6 +48,9 @@ void check_stream_response(struct check *check, uint64_t now, uint32_t member, u
     }
 
     bool is_delayed = !check_calm_is_prompt(check, open->since_ns);
+    if (response->ttl_s > 0) {
+        is_delayed |= was_queued_too_long(check, now, open, (uint64_t)response->ttl_s * CHECK_SECOND_NS);
+    }
     check_questions_take(renewals, open);
     note(check, now, member, client, LATEST_ANSWER);
     if (response->status != BASE_OK && response->status != BASE_LEASE_NOT_FOUND) {
@@ -85,13 +96,15 @@ bool check_stream_has_failed(const struct check *check, uint64_t now, const stru
     return find(check, request, request->id) && error && error->since_ns == now;
 }
 
-bool check_stream_was_blocked(const struct check *check, uint32_t client, uint64_t since_ns)
+bool check_stream_was_blocked(const struct check *check, uint64_t now, uint32_t client, uint64_t held_ns,
+                              uint64_t ttl_ns)
 {
     const struct check_questions *renewals = &check->calm.renewals;
     for (uint32_t slot = 0; slot < renewals->count; slot++) {
         const struct check_question *row = &renewals->list[slot];
-        bool blocks = row->id < LATEST_DELAYED && !check_calm_is_prompt(check, row->since_ns);
-        bool has_blocked = row->id == LATEST_DELAYED && row->since_ns >= since_ns;
+        bool blocks = row->id < LATEST_DELAYED &&
+                      (!check_calm_is_prompt(check, row->since_ns) || was_queued_too_long(check, now, row, ttl_ns));
+        bool has_blocked = row->id == LATEST_DELAYED && row->since_ns + ttl_ns >= held_ns;
         if (row->client == client && (blocks || has_blocked)) {
             return true;
         }

@@ -18,7 +18,9 @@ void check_stream_response(struct check *check, uint64_t now, uint32_t member, u
 uint64_t check_stream_turn_ns(const struct check *check, uint64_t now, const struct check_question *request);
 /* Whether the request is a renewal whose stream an earlier renewal's error has just ended. */
 bool check_stream_has_failed(const struct check *check, uint64_t now, const struct check_question *request);
-/* Whether a renewal from before the fault-free period has blocked a stream of the client at or after `since_ns`. */
-bool check_stream_was_blocked(const struct check *check, uint32_t client, uint64_t since_ns);
+/* Whether a stream of the client was blocked in the TTL before `held_ns`, or since: by a renewal from before the
+ * fault-free period, or by a queue of renewals that took a third of the TTL. */
+bool check_stream_was_blocked(const struct check *check, uint64_t now, uint32_t client, uint64_t held_ns,
+                              uint64_t ttl_ns);
 
 #endif

@@ -635,7 +635,7 @@ void check_lapsed(struct check *check, uint64_t now, uint32_t client, int64_t le
             return; /* Its client may pace renewals by a longer TTL than the leader's. */
         }
         uint64_t ttl_ns = record ? (uint64_t)record->ttl_s * SECOND_NS : 0;
-        if (check_stream_was_blocked(check, client, since_ns > ttl_ns ? since_ns - ttl_ns : 0)) {
+        if (check_stream_was_blocked(check, now, client, since_ns, ttl_ns)) {
             return;
         }
     }

@@ -153,6 +153,18 @@ trips("lease lost despite keepalives", function()
   check.lapsed(core.CLIENT, LEASE, wait(0))
 end)
 
+trips("lease lost despite keepalives", function()
+  granted(10)
+  core.rest(1.1, { answer_ns = 5 * SECOND })
+  local renewal = api.lease("keepalive", { is_streamed = true })
+  local answer_first = core.ask(renewal)
+  local answer_second = core.ask(renewal)
+  wait(unless("a renewal waits in its stream for a third of the TTL", 3.2, 3.4))
+  answer_first { lease = LEASE, ttl_s = 10 }
+  answer_second { lease = LEASE, ttl_s = 10 }
+  check.lapsed(core.CLIENT, LEASE, wait(0))
+end)
+
 trips("revoked lease renewed", function()
   granted(2, { is_lease_unfenced = unless "leases are etcd's" })
   wait(3)

@@ -90,7 +90,7 @@ const struct rig_layout rig_layouts[] = {
            ENUM(access, WIRE_ACCESS_)),
 #undef S
 #define S wire_request
-    LAYOUT(NUMBER(id), ENUM(kind, WIRE_), NUMBER(require_leader), NUMBER(keys), STRUCT(op, kv_op),
+    LAYOUT(NUMBER(id), ENUM(kind, WIRE_), NUMBER(require_leader), NUMBER(is_streamed), NUMBER(keys), STRUCT(op, kv_op),
            NUMBER(lease), NUMBER(ttl_s), NUMBER(revision), NUMBER(watch), ENUM(alarm, WIRE_ALARM_),
            STRUCT(member, wire_member), LIST(changes, wire_change, change_count),
            LIST(checkpoint_leases, number, checkpoint_count),
