@@ -191,12 +191,10 @@ bool cmd_cluster_files_sort(const struct campaign_plan_options *options, struct 
             return false;
         }
 
-        bool is_replaced = earlier && !cmd_is_same_file(earlier, *description);
-        if (is_replaced) {
-            fprintf(stderr,
-                    "faultline %s: warning: --cluster: %s is ignored; only the last description applies, "
-                    "which is %s\n",
-                    command, earlier, *description);
+        if (earlier && !cmd_is_same_file(earlier, *description)) {
+            fprintf(stderr, "faultline %s: --cluster: %s: found a second description beside %s, expected only one\n",
+                    command, *description, earlier);
+            return false;
         }
     }
     return read_evidence(options, &others, command);

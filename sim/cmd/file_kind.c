@@ -24,7 +24,7 @@ enum { HEAD_BYTES = 1 << 16, BOLT_MAGIC_OFFSET = 16 };
     "(^|[ \t{,.])start *= *function|(^|[ \t{,.])put *= *[\"'[]+[A-Z]* *:[0-9]|^function [a-z_]+\\.start\\("
 #define SETTING_LINE                                                                                         \
     "^(ETCD_[A-Z_]+=|(heartbeat-interval|election-timeout|initial-cluster|data-dir|listen-[a-z]+-urls):|"    \
-    "cluster-init:|etcd-arg\\+?:|server: *[\"']?https://|(ExecStart=)?[^ =]*etcd( +-| *\\\\))"
+    "cluster-init:|etcd-arg\\+?:|server: *[\"']?https://|(ExecStart=|(exec |nohup |sudo )*)[^ =]*etcd( +-| *\\\\))"
 
 #define MANIFEST_LINE "^(apiVersion|kind):"
 #define SAVE_PAGES "save curl http://MEMBER:2379/metrics of each member"

@@ -433,6 +433,10 @@ void script_source_load(lua_State *lua, struct script_source *source)
         (void)lua_pushfstring(lua, "%s:1: found bytecode, expected Lua source", source->short_path);
         (void)lua_error(lua);
     }
+    if (!is_compiled && (strncmp(data, "\xff\xfe", 2) == 0 || strncmp(data, "\xfe\xff", 2) == 0)) {
+        (void)lua_pushfstring(lua, "%s:1: found UTF-16, expected Lua source in UTF-8", source->short_path);
+        (void)lua_error(lua);
+    }
     if (luaL_loadbufferx(lua, data + skipped, from->size - skipped, chunk, is_compiled ? "b" : "t") != LUA_OK) {
         (void)lua_error(lua);
     }

@@ -98,8 +98,24 @@ static void add_timeout(json_t *evidence, const struct etcd_file *file, const ch
     }
 }
 
+/* Without a list or discovery, etcd founds a cluster of one. A file without a name and a listener may be an excerpt. */
+static bool founds_lone_member(const struct etcd_file *file)
+{
+    static const char *const of_peers[] = {"initial-cluster", "discovery", "discovery-srv", "discovery-token"};
+    for (size_t i = 0; i < sizeof of_peers / sizeof of_peers[0]; i++) {
+        if (etcd_file_find(file, of_peers[i])->value[0] != '\0') {
+            return false;
+        }
+    }
+
+    bool is_whole = !file->distribution && file->absent_file_line == 0 &&
+                    etcd_file_find(file, "name")->value[0] != '\0' &&
+                    etcd_file_find(file, "listen-client-urls")->value[0] != '\0';
+    return is_whole && strcmp(etcd_file_find(file, "initial-cluster-state")->value, "existing") != 0;
+}
+
 /* The list of a member that has joined has only those that existed then, and kubeadm's first lists only itself. */
-static void add_size(json_t *evidence, const struct etcd_file *file, const char *name)
+static void add_size(json_t *evidence, const struct etcd_file *file, const char *name, bool is_only_file)
 {
     const struct etcd_setting *list = etcd_file_find(file, "initial-cluster");
     uint32_t count = etcd_count_listed(list->value);
@@ -109,6 +125,10 @@ static void add_size(json_t *evidence, const struct etcd_file *file, const char 
             cluster_evidence_add_fact(evidence, "members", json_integer(count), "stated", name, list->line);
         (void)json_object_set_new(fact, "is_partial",
                                   json_boolean(has_joined || file->kubernetes.is_stacked));
+    } else if (is_only_file && founds_lone_member(file)) {
+        json_t *fact = cluster_evidence_add_fact(evidence, "members", json_integer(1), "stated", name,
+                                                 etcd_file_find(file, "name")->line);
+        (void)json_object_set_new(fact, "is_partial", json_false());
     }
 
     const struct etcd_setting *quota = etcd_file_find(file, "quota-backend-bytes");
@@ -171,6 +191,15 @@ static void add_hazards(json_t *evidence, const struct etcd_file *file, const ch
     }
 }
 
+static void note_absent_file(json_t *evidence, const struct etcd_file *file, const char *name)
+{
+    if (file->absent_file_line > 0) {
+        cluster_evidence_add_line(evidence, "notes",
+                                  "warning: %s:%u: this EnvironmentFile was not read; if the host has it, copy it beside the unit",
+                                  name, file->absent_file_line);
+    }
+}
+
 /* --- the whole --- */
 
 static const char *last_part(const char *path)
@@ -210,13 +239,15 @@ static void add_configurations(json_t *evidence, struct etcd_file *const *files,
 {
     struct etcd_founders *founders = sim_allocate(sizeof *founders);
     founders->founding = founding;
+    founders->has_binary = binary != NULL;
     cluster_differences_note(files, names, count, evidence);
     for (uint32_t i = 0; i < count; i++) {
         add_timeout(evidence, files[i], names[i], "heartbeat", i == 0);
         add_timeout(evidence, files[i], names[i], "election", i == 0);
-        add_size(evidence, files[i], names[i]);
+        add_size(evidence, files[i], names[i], count == 1);
         add_kubernetes(evidence, files[i], names[i]);
         add_hazards(evidence, files[i], names[i]);
+        note_absent_file(evidence, files[i], names[i]);
         cluster_founders_add(founders, files[i], names[i], i > 0 ? binary : NULL,
                              evidence); /* --server-config has tried the first. */
     }

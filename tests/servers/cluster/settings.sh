@@ -47,6 +47,30 @@ test_case "one member, and three on one host"
 gives 0 '1 member' run --cluster one-member.yml --seeds 1
 gives 0 '3 members' run --cluster one-host.yml --seeds 1 --filter 'follower crashes'
 
+test_case "a whole file without a list founds one member, but an excerpt may belong to any cluster"
+printf 'name: a\nlisten-client-urls: http://0.0.0.0:2379\nelection-timeout: 1000\n' >alone.yml
+gives 0 '1 member' run --cluster alone.yml --seeds 1 --filter 'no fault'
+sed -i 1d alone.yml
+gives 0 '3 members' run --cluster alone.yml --seeds 1 --filter 'follower crashes'
+
+test_case "etcd refuses an unknown flag, and skips an unknown variable"
+printf 'nohup etcd --name a \\\n  --electon-timeout 2000\n' >typo.sh
+gives 1 'typo.sh:2: etcd exits' run --cluster typo.sh --seeds 1 --filter 'follower crashes'
+printf 'ETCD_NAME=a\nETCD_ELECTON_TIMEOUT=2000\n' >typo.env
+gives 0 'warning: .*electon-timeout' run --cluster typo.env --seeds 1 --filter 'follower crashes'
+
+test_case "a unit's optional file is read in any encoding, or named as missing"
+printf '[Service]\nEnvironmentFile=-/nowhere/optional.env\nExecStart=/usr/bin/etcd --name a\n' >optional.service
+gives 0 'optional.service:2: .*not read' run --cluster optional.service --seeds 1 --filter 'follower crashes'
+echo ETCD_UNSAFE_NO_FSYNC=true | iconv -t UTF-16 >optional.env
+gives 1 unsafe-no-fsync run --cluster optional.service --seeds 1 --filter 'follower crashes'
+
+test_case "a scenario in UTF-16, and a second description, are refused"
+iconv -t UTF-16 restart.lua >wide.lua
+gives 2 'wide.lua:1: found UTF-16' run wide.lua
+echo 'return {}' | tee first.lua >second.lua
+gives 2 'second description' run --cluster first.lua --cluster second.lua
+
 test_case "a variable that the unit sets at its start"
 on_etcd 0 '1 held' run restart.lua --server-config late-variable.service
 

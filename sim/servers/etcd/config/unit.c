@@ -9,6 +9,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/base/text_file.h"
 #include "sim/servers/server/machine/arguments.h"
 
 #include <limits.h>
@@ -167,14 +168,10 @@ static bool read_environment(struct unit *unit, const json_t *item)
 /* /etc/default/etcd has the same name as etcd's binary, and often as a folder. */
 static bool is_text_file(const char *path)
 {
-    char head[64];
-    FILE *file = fopen(path, "rbe");
-    if (!file) {
-        return false;
-    }
-    size_t size = fread(head, 1, sizeof head, file);
-    bool is_text = ferror(file) == 0 && !memchr(head, '\0', size);
-    (void)fclose(file);
+    const char *why = NULL;
+    char *text = sim_read_text(path, ETCD_FILE_BYTES_MAX, &why);
+    bool is_text = text != NULL;
+    free(text);
     return is_text;
 }
 
@@ -191,10 +188,11 @@ static bool read_environment_file(struct unit *unit, const json_t *item)
         (void)snprintf(path, sizeof path, "%s", named);
     }
     if (!file->path || access(path, F_OK) != 0) {
-        return is_optional
-                   ? etcd_file_add_foreign(file, line_of(item), "EnvironmentFile")
-                   : etcd_file_fail(file, line_of(item),
-                                    "EnvironmentFile: found no %.200s; copy it beside the unit", named);
+        if (!is_optional) {
+            return etcd_file_fail(file, line_of(item), "EnvironmentFile: found no %.200s; copy it beside the unit", named);
+        }
+        file->absent_file_line = line_of(item);
+        return etcd_file_add_foreign(file, line_of(item), "EnvironmentFile");
     }
     json_t *values = json_object();
     bool is_good = etcd_file_read_variables(file, path, values);
