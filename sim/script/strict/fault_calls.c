@@ -142,6 +142,34 @@ static enum guard guard_of_statement(const struct script_node *statement, const 
     return guard;
 }
 
+static bool has_return(const struct script_node *statement)
+{
+    for (const struct script_node *branch = statement->first; branch; branch = branch->next) {
+        const struct script_node *block = branch->kind == SCRIPT_NODE_BRANCH ? branch->first->next : branch;
+        for (const struct script_node *inner = block->first; inner; inner = inner->next) {
+            if (inner->kind == SCRIPT_NODE_RETURN) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* An `if` that returns guards the statements that follow it in its block. */
+static enum guard guard_of_returns(const struct script_node *block, const struct script_node *call,
+                                   const struct script_node *function)
+{
+    enum guard guard = GUARD_NONE;
+    for (const struct script_node *earlier = block->first; earlier != call && !script_node_contains(earlier, call);
+         earlier = earlier->next) {
+        if (earlier->kind == SCRIPT_NODE_IF && has_return(earlier)) {
+            enum guard own = guard_of_statement(earlier, function);
+            guard = own > guard ? own : guard;
+        }
+    }
+    return guard;
+}
+
 static enum guard guard_of_call(const struct script_node *call, const struct script_node *function)
 {
     enum guard guard = GUARD_NONE;
@@ -152,6 +180,8 @@ static enum guard guard_of_call(const struct script_node *call, const struct scr
         }
         if (node->kind >= SCRIPT_NODE_IF) {
             own = guard_of_statement(node, function);
+        } else if (node->kind == SCRIPT_NODE_BLOCK) {
+            own = guard_of_returns(node, call, function);
         }
         if (own > guard) {
             guard = own;

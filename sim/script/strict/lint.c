@@ -6,6 +6,8 @@
 
 #include <ctype.h>
 #include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
 
 static bool is_checked(const struct script_lint *lint, const char *path, uint32_t line)
 {
@@ -268,6 +270,25 @@ static void lint_keys(struct script_lint *lint, const struct script_node *table)
     }
 }
 
+double script_lint_number(const struct script_node *node)
+{
+    char text[32];
+    (void)snprintf(text, sizeof text, "%.*s", (int)node->token.size, (const char *)node->token.data);
+    return strtod(text, NULL);
+}
+
+/* Lua's `for` counts upwards unless it is given a step. */
+static void lint_range(struct script_lint *lint, const struct script_node *loop)
+{
+    const struct script_node *first = loop->first->next->first;
+    const struct script_node *last = first->next;
+    bool has_plain_bounds = first->kind == SCRIPT_NODE_NUMBER && last->kind == SCRIPT_NODE_NUMBER && !last->next;
+    if (has_plain_bounds && script_lint_number(first) > script_lint_number(last)) {
+        script_lint_report(lint, lint->source->path, loop->line,
+                           "the loop never runs, since it counts upwards; add the step -1");
+    }
+}
+
 void script_lint_vacuous(struct script_lint *lint, const struct script_node *node)
 {
     struct script_assertion_call call;
@@ -276,5 +297,7 @@ void script_lint_vacuous(struct script_lint *lint, const struct script_node *nod
     } else if (node->kind == SCRIPT_NODE_TABLE) {
         lint_share(lint, node);
         lint_keys(lint, node);
+    } else if (node->kind == SCRIPT_NODE_FOR_RANGE) {
+        lint_range(lint, node);
     }
 }

@@ -25,7 +25,9 @@ void script_lint_guess(struct script_lint *lint, uint32_t line, const char *text
 
 /* Each of these examines one node of the lint's source. */
 
-/* Finds assertions and bounds that hold whatever the values are, and keys that replace others. */
+/* The value of a NUMBER. */
+double script_lint_number(const struct script_node *node);
+/* Finds assertions and bounds that hold whatever the values are, keys that replace others, and loops that never run. */
 void script_lint_vacuous(struct script_lint *lint, const struct script_node *node);
 /* units.c: finds durations that lack their unit. */
 void script_lint_units(struct script_lint *lint, const struct script_node *node);

@@ -71,11 +71,7 @@ static bool is_in_data(const struct script_node *node)
 static double bare_seconds(const struct script_node *value)
 {
     const struct script_node *bare = bare_number(value);
-    char number[32] = "0";
-    if (bare) {
-        (void)snprintf(number, sizeof number, "%.*s", (int)bare->token.size, (const char *)bare->token.data);
-    }
-    return strtod(number, NULL);
+    return bare ? script_lint_number(bare) : 0;
 }
 
 static void report_option(struct script_lint *lint, uint32_t line, struct base_bytes key,

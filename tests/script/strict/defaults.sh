@@ -73,6 +73,10 @@ runs 3 idle_trigger "$late at('role:leader', function(m) kinds[n + 1](m) end) ex
 
 test_case "a fault that a setting or the seed leaves out is no mistake"
 runs 0 '' 'if param("crash", false) then c:await_leader():crash() end expect(c:client():put("k", "v"))'
+runs 3 idle_fault 'local leader = c:await_leader() expect(c:client():put("k", "v")) if leader then return end leader:crash()'
+runs 0 '' 'expect(c:client():put("k", "v")) if not param("crash", false) then return end c:await_leader():crash()'
+runs 2 'add the step -1' 'for i = 3, 1 do c[i]:stop() end'
+runs 0 '' 'for i = 3, 1, -1 do expect(c:client():put("k", i)) end'
 runs 0 '' 'if random(1000) == 1 then c:await_leader():crash() end expect(c:client():put("k", "v"))'
 runs 3 idle_fault 'for _, m in ipairs(c:leaders()) do m:crash() end expect(c:client():put("k", "v"))'
 
