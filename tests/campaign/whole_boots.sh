@@ -7,7 +7,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/helpers.sh
 . "$root/tests/helpers.sh"
 cat >boots.lua <<'LUA'
-local function run(c) c:end_boot() c[1]:pause() end
+local function run(c) c:end_boot() c[1]:pause() sleep(1*ms) end
 scenario "four" { seeds = 16, seeds_per_boot = 4, cluster = { members = 1 }, run = run }
 scenario "three" { seeds = 7, seeds_per_boot = 3, cluster = { members = 1 }, run = run }
 LUA
@@ -54,7 +54,8 @@ is 'the runs' 23 "$(runs_in old.db | wc -l)"
 gives 3 'seeds 2 4 6 8 10 12 14 16 of "four"' merge old1.db -o half.db
 
 test_case "a shard of each kind is no whole campaign, even if the builds are taken for the same"
-gives 0 held run boots.lua --shard 2/2 --db new2.db
+sed -i 's/ sleep(1\*ms)//' boots.lua # The script of the old shards, whose pause has no effect.
+gives 3 'not judged' run boots.lua --shard 2/2 --db new2.db
 gives 2 'different builds' merge old1.db new2.db -o mixed.db
 sqlite3 old1.db "ATTACH 'new2.db' AS new; UPDATE main.part SET program = (SELECT program FROM new.part);
     DELETE FROM main.run WHERE (scenario, seed) IN (SELECT scenario, seed FROM new.run)"

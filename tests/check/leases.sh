@@ -14,7 +14,8 @@ for target in '' '--server driver.lua'; do
     # shellcheck disable=SC2086 # The target is several words, or none.
     examines() { gives "$1" '' run case.lua --checks lease --seeds 1 $target; }
     test_case "a renewed lease whose key outlives its first TTL is evidence, with '$target'"
-    sed 's/, renew = "turn"//; s/endpoints = c:followers()//' "$here/leases/renewed.lua" >renewed.lua
+    cp "$here/leases/renewed.lua" .
+    [ -z "$target" ] || sed -i 's/, renew = "turn"//; s/endpoints = c:followers()//' renewed.lua
     cp renewed.lua case.lua
     examines 0
 
@@ -25,7 +26,7 @@ for target in '' '--server driver.lua'; do
     [ -n "$target" ] || examines 3 # The final reads of a server find the key.
 done
 test_case "arms counts that evidence"
-sed 's/strict = true,/& seeds = 2, arms = { "lease" },/' "$here/leases/renewed.lua" >case.lua
+sed 's/power loss" {/& seeds = 2, arms = { "lease" },/' "$here/leases/renewed.lua" >case.lua
 gives 0 held run case.lua
 
 late() { gives 1 '^lease: lease did not expire' run "$1" --server driver.lua --server-args=--ttl-in-minutes --param earlier=1900; }

@@ -21,7 +21,7 @@ scenario "put" {
 }
 END
 gives 0 '2 not applicable; 1 disabled: watch$' run put.lua
-gives 0 'not applicable: adapter, permission$' run put.lua -v --checks +watch
+gives 3 'not applicable: adapter, permission$' run put.lua -v --checks +watch
 gives 0 'disabled: watch, steady, prompt, sticky, restraint, thrift$' run put.lua --checks -timing
 gives 0 'ran: history, assertion, progress, expect, catch-up;' run put.lua --checks liveness,history,-reply
 gives 0 'ran black-box: history;' replay put.lua --seed 1 --checks client:history

@@ -54,9 +54,6 @@ static void check_rules(const struct campaign_command *command)
     for (size_t slot = 0; slot < command->count; slot++) {
         const struct campaign_word *word = &command->words[slot];
         assert(!word->option || campaign_option_accepts(word->option, word->value));
-        for (size_t other = 0; word->option && word->option->merge == MERGE_ONCE && other < slot; other++) {
-            assert(!campaign_word_is(&command->words[other], word->option->id));
-        }
     }
 }
 

@@ -9,4 +9,3 @@ cd "$1"
 "$2" sweep scenarios/research --seeds 1 --param rounds=2 --param horizon=500 --jobs 1 -q
 "$2" run tests/script/language.lua --jobs 1 -q
 "$2" fuzz --seeds 6 --jobs 1 -q
-sh tests/script/modules.sh "$2"

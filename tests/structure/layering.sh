@@ -85,13 +85,14 @@ BEGIN {
     allow("sim/servers/etcd", "core/ sim/base/ sim/check/* sim/world/disk/* sim/servers/linux/* sim/servers/server/ sim/world/target/ sim/world/ sim/servers/yaml/ " \
         "sim/check/client/initial_store.h sim/check/client/other_clients.h sim/check/raft/observed/rules.h sim/world/trace/listener.h")
     allow("sim/servers/drivers", "core/ sim/base/ sim/check/* sim/check/finding/ sim/script/ sim/servers/server/ sim/world/target/ sim/world/ " \
-        "sim/campaign/claims.def sim/check/client/other_clients.h sim/check/client/swap.h " \
+        "sim/campaign/claims.def sim/check/client/other_clients.h sim/check/client/register_backups.h sim/check/client/swap.h " \
         "sim/check/raft/observed/shown/shown.h sim/world/trace/details.h sim/world/trace/trail.h")
     allow("sim/servers/drivers/products.c", "sim/servers/drivers/ sim/servers/etcd/ sim/servers/server/")
     allow("sim/servers/cluster", "core/ sim/base/ sim/check/* sim/servers/etcd/ sim/servers/server/")
     allow("sim/cmd/suites", "core/ sim/base/ sim/campaign/ sim/check/finding/ sim/cmd/ sim/script/ sim/servers/server/ sim/servers/symbols/* sim/world/ sim/servers/debug/debug.h")
     allow("sim/servers/debug", "core/base/ sim/base/ sim/servers/linux/inspect.h sim/script/script.h sim/servers/server/ sim/servers/symbols/debugging.h")
-    allow("sim/script", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/world/target/* sim/world/trace/* sim/world/ sim/check/client/last_lease.h")
+    allow("sim/script", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/world/target/* sim/world/trace/* sim/world/ sim/check/client/last_lease.h " \
+        "sim/check/client/register_backups.h")
     allow("sim/campaign", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/script/ sim/world/target/* sim/world/trace/* sim/world/")
     allow("sim/explain/shrink", "core/ sim/base/ sim/campaign/ sim/check/* sim/check/finding/ sim/script/ sim/world/target/* sim/world/trace/* sim/world/")
     allow("sim/explain", "core/ sim/base/ sim/campaign/ sim/check/* sim/script/ sim/world/target/*")
@@ -101,11 +102,11 @@ BEGIN {
     hide("sim/world/diagnosis/journal.h")
     hide("sim/check/consistency.h sim/check/markup.h sim/check/table.h sim/world/disk/strict_state.h sim/servers/image/folder_archive.h")
     hide("sim/servers/linux/backend.h sim/servers/linux/kernel.h sim/servers/symbols/go_table.h sim/world/trace/format.h")
-    floor("self answers conf_change cluster commit_index")
+    floor("self answers conf_change cluster commit_index renewal_streams")
     floor("contacts stores watches greeting database")
     floor("proposals")
     floor("alarm laggards membership handover change_check reads compactor")
-    floor("comparison")
+    floor("comparison leave")
     floor("boot")
     floor("image changes lessor join founding")
     floor("snapshots backups discovery")

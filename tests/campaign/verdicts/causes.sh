@@ -84,7 +84,7 @@ gives 2 'would accept every finding' run case.lua --known wrong.txt
 
 test_case "an accepted bug is not fixed, and its nights merge"
 echo 'scenario "s" { seeds = 8, cluster = { members = 1 }, run = function(c) expect(c:seed() % 4 ~= 0) end }' >case.lua
-gives 1 '^new findings' run case.lua --db one.db
+gives 1 '^new findings' run case.lua --db one.db -v
 grep '^ *\[scenario: ' out >own.txt
 gives 0 'violated → known' run case.lua --known own.txt --against one.db
 lacks fixed

@@ -85,7 +85,7 @@ scenario "etcdctl changes members and users" {
     etcdctl(c, { "user", "grant-role", "ada", "app" })
     etcdctl(c, { "role", "grant-permission", "app", "write", "app/", "--prefix" })
     local ada = c:client { user = "ada", password = "secret" }
-    expect(ada:put("app/k", "v") and not ada:get("app/k"))
+    expect(ada:put("app/k", "v") and ada:get("app/k") == false)
     etcdctl(c, { "role", "revoke-permission", "app", "app/", "--prefix" })
     expect(not ada:put("app/k", "v"))
     sleep(5*s)
@@ -108,7 +108,7 @@ scenario "a tool writes to the peer port" {
   seeds = 1, cluster = { members = 1 },
   run = function(c)
     c:await_healthy()
-    expect(c:http("POST", "http://m1:2380/raft", { body = "" }))
+    expect(c:http("POST", "http://m1:2380/raft", { body = "" }).status >= 400)
   end,
 }
 
@@ -261,6 +261,6 @@ scenario "etcd compacts by itself" {
     local client = c:client()
     local first = assert(client:put("k", "old"))
     expect(client:put("k", "new"))
-    eventually(function() return not client:get("k", { rev = first }) end, { every = 100*ms })
+    eventually(function() return client:get("k", { rev = first }) == false end, { every = 100*ms })
   end,
 }

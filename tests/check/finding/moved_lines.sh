@@ -38,7 +38,7 @@ for statement in 'expect(ok, "it is so")' 'eventually(function() return ok end, 
 done
 
 test_case "a script error and a module are annotated too"
-write_twins 'missing()'
+write_twins 'error("wrong")'
 annotates 2 case.lua 3
 printf '\nreturn function(ok) expect(ok) end\n' >checks.lua
 write_twins 'require "checks"(ok)'

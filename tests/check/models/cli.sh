@@ -39,7 +39,7 @@ if command -v python3 >/dev/null; then
         python3 -c 'import sys, xml.dom.minidom as x; x.parse(sys.stdin)' || fail "the drawing is not XML"
 fi
 model 2 'cannot be written' list-append --html missing/h.html
-level 0 'only the rules of read-atomic' prefix
+level 3 'prefix has further rules' prefix
 level 2 'expected one of read-uncommitted, ' serial
 model 2 '^--total: found --model list-append' list-append --total 3
 model 2 '^--consistency: found --model kv' kv --consistency serializable

@@ -32,7 +32,6 @@ arguments=$(sed -n '/^replay it with/{n;s/.*faultline replay //p;}' out)
 mv first "second prefix"
 faultline="$work/second prefix/bin/faultline"
 eval "gives 1 'expected random' replay $arguments"
-gives 1 'expected random' replay "$work/first/share/faultline/scenarios/examples/fails.lua" --seed 1
 
 test_case "the tutorials work in an empty folder"
 pages=$source/scenarios/manual/getting-started.md

@@ -96,6 +96,7 @@ case("starts with learners", { cluster = { learners = 1 } }, function() end)
 
 case("installation of a snapshot", {
   cluster = { snapshot_entries = 5, catchup_entries = 1 },
+  network = { tcp = false }, -- TCP would deliver the entries after the cut.
 }, function(c, leader, follower)
   c:isolate(follower)
   for _ = 1, 12 do put(c, leader) end

@@ -136,8 +136,8 @@ given 'a fault that has ended during the audit excuses nothing' 'function d.dele
 audits 1 'serves no delete' 'c[2]:disk { stall = 5*s }; c:audit()'
 audits 1 'serves no delete' 'local f = c:inject("slow", { on = c[2], factor = 2 }); spawn(function() sleep(15) f:undo() end); c:audit()'
 
-test_case 'a recurring fault extends the patience only once'
-audits 0 'because of the fault' 'spawn(function() for _ = 1, 30 do c[2]:disk { stall = 2*s }; sleep(7) end end)
+test_case 'a recurring fault extends the patience only once, and no delete ever succeeds'
+audits 3 'because of the fault' 'spawn(function() for _ = 1, 30 do c[2]:disk { stall = 2*s }; sleep(7) end end)
     expect(not c:audit { steps = { "serve" } })'
 
 test_case 'a short delay excuses nothing, but a long one does'

@@ -11,10 +11,12 @@ set -eu
 sequence() {
     want=$1 text=$2 names=$3
     shift 3
+    for default in members=3 features=none; do
+        case "$*" in *"--param ${default%=*}="*) ;; *) set -- "$@" --param $default ;; esac
+    done
     on_etcd "$want" "$text" fuzz "${fuzzer:-$root/scenarios/swarm/servers.lua}" --seeds 1 --jobs 1 --faults none -v \
-        --param duration=0 --param workloads= --param members=3 --param features=none --param compaction_batch=0 \
-        --param pre_vote=true --param snapshot_entries=5 --param socket_buffer=1048576 --param sync_time=0.003 \
-        --param "sequence=$names" "$@"
+        --param duration=0 --param workloads= --param compaction_batch=0 --param pre_vote=true --param snapshot_entries=5 \
+        --param socket_buffer=1048576 --param sync_time=0.003 --param "sequence=$names" "$@"
 }
 
 test_case 'sequences reach their states'

@@ -246,7 +246,7 @@ condition("nats", "#7564", { leader = "m2", elected = 114, sent = 93 }, { leader
     }, 200)
   end)
 
-condition("nats", "#7564", { group = "logs" }, { group = "kv" }, function(f)
+condition("nats", "#7564, with a lost log", { group = "logs" }, { group = "kv" }, function(f)
   local witness = { operation(93, "m2"), operation(190, "m2") }
   return run_of({ checker = "log", rule = "inconsistent-offsets", witness = witness }, {
     log(1, "m2", "Starting stream monitor for '$G > logs' [S-R3F-logs]"),

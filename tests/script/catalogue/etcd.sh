@@ -33,8 +33,8 @@ own_assertions="could not fully check the scenario's own assertions"
 write_case "local cli = c:client(); local revision = cli:txn { success = { { 'put', 'k', 1 }, { 'delete', 'k', '\\0' } } }.revision
     cli:put('k', 2); cli:compact(revision); sleep(300*ms); cli:watch('k', { rev = revision }); sleep(1*s)"
 on_etcd 0 "$own_assertions after a known finding: watch" run case.lua --known shipped --db known.db
-gives 0 "$own_assertions after a known finding" merge known.db -o merged.db
-! grep 'could not fully check[^:]* watches' out || fail "a bug in one watch disables the checks of all"
+gives 0 "dependent expectations disabled after a known finding" merge known.db -o merged.db
+lacks 'watch.* disabled after'
 
 test_case "a finding that matches several bugs ends the run if any of them would"
 mkdir -p bin scenarios/servers/etcd # A copy of the program takes these for its shipped scenarios.

@@ -41,7 +41,7 @@ shows 'receives Watch' --param workloads=proxy || fail "no watch event came thro
 
 cp -r "$root/scenarios/swarm/etcd" "$root/scenarios/swarm/programs" .
 administer='require("etcd.administration").run { c = c, newcomers = 0, operators = 0 }'
-write_case "c:await_healthy() $administer"
+write_case "c:await_healthy() $administer expect(c:client():put('k', 'v'))"
 on_etcd 0 ' 1 held' run case.lua
 write_case "c:await_healthy() sleep(1*s) c[1]:disk { sync = 20*s } $administer"
 on_etcd 1 'a healthy cluster accepts a valid' run case.lua

@@ -10,6 +10,7 @@ scenario "a newcomer crashes before it has its first entries" {
         m:restart()
       end)
     end)
-    expect(c:add_member {})
+    local added, err = c:add_member {}
+    expect(added or err.member, "the addition takes effect")
   end,
 }

@@ -52,7 +52,6 @@ while read -r name pattern; do
     test_case "$name"
     gives 1 "$pattern" run "$name.lua" --seed 1
 done <<'ROWS'
-renewal no renewal was answered in time by m1
 async follower in term 2; it last heard from m1 at 2.2.*, from m3 at 2.2
 backoff was never sent: client cli had no connection to m1$
 backoff it had last tried to connect at [0-9.]*s
@@ -61,6 +60,9 @@ missed-events m1 receives a snapshot from m2
 restarted-ttl restarts the TTL of 1 lease
 nil-leader ^why: m1 began an election for term 3
 ROWS
+
+test_case "the member that pauses has the client's stream of renewals"
+gives 1 'no renewal was answered in time by m1' run renewal.lua --seed 4
 
 test_case "an unanswered renewal is open"
 runs 1 'the renewal of lease [0-9a-f]* at .* has had no reply from m1' 'c:await_healthy()

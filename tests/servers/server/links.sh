@@ -12,8 +12,7 @@ ln -s target mine
 
 for command in '"mine"' '"sh", "-c", "exec mine"'; do
     write_case "local result = c:exec { $command }
-        expect(result.stdout:match('([^/]*)\\\\n') == 'mine', result.stdout .. result.stderr)
-        expect(c:client():put('k', 'v'))"
+        expect(result.stdout:match('([^/]*)\\\\n') == 'mine', result.stdout .. result.stderr)"
     gives 0 '1 held' run case.lua --program ./mine --program sh
 done
 finish

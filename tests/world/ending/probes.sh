@@ -14,8 +14,8 @@ function d.put(connection, key, ...)
 end'
 on_kv 3 'no write succeeded' 'cli:put("k", "v") cli:get("k")'
 on_kv 3 'no write succeeded' 'cli:put("k", "v") m:crash()'
-on_kv 0 "no write succeeded under the scenario's faults" 'm:crash() cli:put("k", "v")'
-on_kv 0 'no write succeeded, and the scenario asserts the outcome' 'expect(not cli:put("k", "v"))'
+on_kv 3 'no write succeeded' 'm:crash() cli:put("k", "v")'
+on_kv 0 'no write succeeded, and the scenario asserts that failure' 'expect(not cli:put("k", "v"))'
 
 # A stale read is planted only in the scenario's reads, and only if the driver forbids it.
 variant ''

@@ -83,6 +83,21 @@ trips("acknowledged write lost: client", function()
   if unless "a later final read has it" then read "x" end
 end)
 
+trips("acknowledged write lost: after the restore", function()
+  written()
+  local is_backup_older = unless "the backup precedes the write"
+  if is_backup_older then check.backup_taken "backup" end
+  box.send(put("a", "y")) {}
+  if not is_backup_older then check.backup_taken "backup" end
+
+  for m = 1, 3 do check.down(m) end
+  box.restart(1)
+  check.restoring(1)
+  check.backup_restored(unless("no backup has returned that file", "backup", "other"))
+  box.read "probe"
+  read(unless("the key has the later value", "x", "y"))
+end)
+
 trips("members disagree…after all faults healed", function()
   written(STALE_READS)
   box.send(put("a", "y"))

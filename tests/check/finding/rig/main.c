@@ -7,6 +7,7 @@
 #include "sim/check/client/final_reads.h"
 #include "sim/check/client/initial_store.h"
 #include "sim/check/client/other_clients.h"
+#include "sim/check/client/register_backups.h"
 #include "sim/check/deferred.h"
 #include "sim/check/ledger.h"
 #include "sim/check/models/models.h"

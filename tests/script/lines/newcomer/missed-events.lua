@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 scenario "a watcher on the minority gets what it missed" {
   cluster = { snapshot_entries = 10, catchup_entries = 5, compact_period = 2*s },
+  network = { tcp = false }, -- TCP would deliver the entries after the cut.
   run = function(c)
     c:await_healthy()
     local away = c:followers()[1]

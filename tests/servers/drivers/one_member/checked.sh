@@ -19,7 +19,7 @@ plays() {
 
 restore='for i = 1, 5 do expect(cli:put("key" .. i, "value" .. i)) end
   local backup = c:backup(c[1])
-  expect(cli:put("key1", "after the backup"))
+  expect(cli:put("key1", "later"))
   c[1]:crash()
   local after = c:client { endpoints = c:restore(backup) }
   for i = 1, 5 do print(after:get("key" .. i)) end
