@@ -5,11 +5,11 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - gcc
-  - gxx
+  - gcc>=16
+  - gxx>=16
   - binutils
   - sysroot_linux-64=2.34 # The oldest glibc on which the program and its archive will run.
-  - cmake>=3.22
+  - cmake>=4.4
   - make
   - ninja
   - pkg-config

@@ -82,7 +82,7 @@ changed_sources() {
 }
 
 lint_tidy() {
-    cmake -S . -B build-lint -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_COMPILER=clang -DCMAKE_CXX_COMPILER=clang++ \
+    cmake -S . -B build-lint -DCMAKE_BUILD_TYPE=Debug -DCMAKE_C_COMPILER=clang-22 -DCMAKE_CXX_COMPILER=clang++-22 \
         >/dev/null || return
     # Adapters include the contract by its installed path.
     mkdir -p build-lint/include/faultline
@@ -90,7 +90,7 @@ lint_tidy() {
     # The static analyser's default budget per function takes ten times as long.
     [ "${FAULTLINE_DEEP:-}" = 1 ] && nodes=225000 || nodes=10000
     # The other builds compile files in groups, and so without -Wshadow.
-    changed_sources | sort -u | xargs -r -P "$jobs" -n 8 clang-tidy -p build-lint --quiet --checks=clang-diagnostic-shadow \
+    changed_sources | sort -u | xargs -r -P "$jobs" -n 8 clang-tidy-22 -p build-lint --quiet --checks=clang-diagnostic-shadow \
         "--extra-arg=-I$PWD/build-lint/include" \
         --extra-arg=-Xclang --extra-arg=-analyzer-config --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes"
 }

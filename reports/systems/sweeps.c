@@ -13,6 +13,7 @@
 
 #include <assert.h>
 #include <math.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 enum { AXES_MAX = 32 };
@@ -177,7 +178,7 @@ static bool join_grid(struct report_sweeps *sweeps, const struct point *points, 
     whole->point_count = sweeps->system_count;
     for (uint32_t axis = 0; axis < whole->axis_count; axis++) {
         axes[axis] = join_axis(sweeps, points, count, axis);
-        if (__builtin_mul_overflow(whole->point_count, axes[axis].value_count, &whole->point_count)) {
+        if (ckd_mul(&whole->point_count, whole->point_count, axes[axis].value_count)) {
             return false;
         }
     }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make -C scenarios/cores: the cores as shared objects. Only `libraft` needs a package: libraft-dev.
-CFLAGS := -std=c17 -O2 -g -Wall -Wextra -fPIC
+CFLAGS := -std=c23 -O2 -g -Wall -Wextra -fPIC
 stages := $(patsubst %,tutorial/%.so,election replication persistence snapshots)
 
 all: tutorial paxos libraft

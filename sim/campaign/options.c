@@ -128,7 +128,7 @@ static char expected_exhaust[FAULT_NAMES_BYTES + 80];
 #define FIELD(field) LIST(field, 1)
 #define ARRAY(field) LIST(field, sizeof((struct campaign_plan_options){0}.field) / sizeof(const char *))
 
-_Static_assert(sizeof((struct campaign_plan_options){0}.cluster) == SIM_CLUSTER_FILES_MAX * sizeof(const char *),
+static_assert(sizeof((struct campaign_plan_options){0}.cluster) == SIM_CLUSTER_FILES_MAX * sizeof(const char *),
                "the list has a place for each file");
 
 static const struct campaign_option options[OPTION_COUNT] = {

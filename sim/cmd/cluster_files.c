@@ -178,7 +178,7 @@ bool cmd_cluster_files_sort(const struct campaign_plan_options *options, struct 
     const struct campaign_option *option = campaign_option(OPTION_CLUSTER);
     *files = (struct sim_cluster_files){.configuration = options->server_config};
     *description = NULL;
-    _Static_assert(SIM_CLUSTER_FILES_MAX + 1 <= CLUSTER_OPERATOR_FILES_MAX, "--server-config can add one");
+    static_assert(SIM_CLUSTER_FILES_MAX + 1 <= CLUSTER_OPERATOR_FILES_MAX, "--server-config can add one");
     struct cluster_operator_files others = {.configurations = {options->server_config},
                                             .configuration_count = options->server_config != NULL};
 

@@ -5,7 +5,7 @@
 #
 # The program also gets the changes themselves, for bundles: a heading, then a line "KIND SHA256 PATH" for each row of
 # reports/db/db_used_files.h, and after the line of the patch its text.
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 set(changes_size 131072) # REPORT_CHANGES_SIZE
 set(rows "changes of this build\n")
 

@@ -136,7 +136,7 @@ static size_t print_own(const struct log *log, uint32_t machine, char *out)
 
 char *script_log_tail_text(const struct script_log_tail *tail, uint32_t machine)
 {
-    _Static_assert(MACHINES_MAX * SHARED_LINE_COUNT > LINE_COUNT, "the text has room for either form");
+    static_assert(MACHINES_MAX * SHARED_LINE_COUNT > LINE_COUNT, "the text has room for either form");
     if (!tail) {
         return NULL;
     }

@@ -2,6 +2,7 @@
 #include "sim/world/clock.h"
 
 #include <assert.h>
+#include <stdckdint.h>
 
 enum { PPM_ALL = 1000000 };
 
@@ -44,7 +45,7 @@ uint64_t sim_clock_local(const struct sim_clock *clock, uint64_t true_ns)
         return saturated_add(clock->local_base_ns, elapsed);
     }
     uint64_t product;
-    if (!__builtin_mul_overflow(elapsed, rate(clock), &product)) {
+    if (!ckd_mul(&product, elapsed, rate(clock))) {
         return saturated_add(clock->local_base_ns, product / PPM_ALL);
     }
     return saturated_add(clock->local_base_ns, (wide)elapsed * rate(clock) / PPM_ALL);
@@ -64,7 +65,7 @@ uint64_t sim_clock_true(const struct sim_clock *clock, uint64_t local_ns)
         return saturated_add(running_from(clock), gain);
     }
     uint64_t product;
-    if (!__builtin_mul_overflow(gain, (uint64_t)PPM_ALL, &product)) {
+    if (!ckd_mul(&product, gain, (uint64_t)PPM_ALL)) {
         return saturated_add(running_from(clock), product / rate(clock) + (product % rate(clock) != 0));
     }
     wide exact = (wide)gain * PPM_ALL;

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # CTest reads this file when it starts, so a new test needs no new configuration. ../README.md states the rule.
-cmake_policy(VERSION 3.22)
+cmake_policy(VERSION 4.4)
 set(tests_folder ${ROOT}/tests)
 file(MAKE_DIRECTORY ${BUILD}/cpu)
 

@@ -22,7 +22,7 @@ fi
 # compile FOLDER TARGET gcc|clang CMAKE-OPTION…
 compile() {
     build_folder=$1 target=$2 cc=$3 cxx=g++
-    [ "$cc" = gcc ] || cxx=clang++
+    [ "$cc" = gcc ] || cxx=clang++-22 cc=clang-22
     shift 3
     # CMake reads the launcher from the environment only when it creates a folder, so pass it on.
     CMAKE_GENERATOR=${CMAKE_GENERATOR:-Ninja} cmake -S . -B "$build_folder" -DFAULTLINE_UNITY_BUILD=ON \

@@ -4,7 +4,7 @@
 root := ../../..
 header := $(root)/sim/world/guest/core.h
 archive := $(shell gcc -print-file-name=libraft.a)
-CFLAGS := -std=gnu17 -O2 -g -Wall -Wextra -Wno-missing-field-initializers -fPIC -fvisibility=hidden
+CFLAGS := -std=gnu23 -O2 -g -Wall -Wextra -Wno-missing-field-initializers -fPIC -fvisibility=hidden
 
 sources := adapter.c io.c node.c requests.c wire.c stderr.c
 

@@ -12,6 +12,7 @@
 #include "sim/check/models/inside.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -29,7 +30,7 @@ struct counter {
 static int64_t sum(struct check_analysis *analysis, uint32_t step, int64_t a, int64_t b)
 {
     int64_t result;
-    if (__builtin_add_overflow(a, b, &result) && analysis->result->verdict != CHECK_TXN_MALFORMED) {
+    if (ckd_add(&result, a, b) && analysis->result->verdict != CHECK_TXN_MALFORMED) {
         analysis->result->verdict = CHECK_TXN_MALFORMED;
         analysis->result->malformed_slot = analysis->txns->steps[step].txn;
         (void)snprintf(analysis->result->why, sizeof analysis->result->why,

@@ -86,7 +86,7 @@ static void read_round_trips(lua_State *lua, const struct script_path *path,
         return;
     }
 
-    _Static_assert(2 + SIM_SITES_MAX * (SIM_SITES_MAX - 1) <= SCRIPT_KEYS_MAX, "each pair has a key");
+    static_assert(2 + SIM_SITES_MAX * (SIM_SITES_MAX - 1) <= SCRIPT_KEYS_MAX, "each pair has a key");
     size_t count = 2;
     for (uint32_t a = 0; a < sites->count; a++) {
         for (uint32_t b = 0; b < sites->count; b++) {

@@ -242,7 +242,7 @@ static _Noreturn void refuse(lua_State *lua, struct script_source *source, size_
     source->text.size = size;
     lua_pushstring(lua, why);
     (void)lua_error(lua);
-    __builtin_unreachable();
+    unreachable();
 }
 
 void script_typed_compile(lua_State *lua, struct script_source *source, const char *text,

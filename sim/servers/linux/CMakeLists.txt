@@ -10,7 +10,7 @@ endif()
 set(stub_sources stub/entry.c stub/predict.c stub/sockets.c stub/vdso.c)
 set(stub ${CMAKE_CURRENT_BINARY_DIR}/stub)
 add_custom_command(OUTPUT ${stub}.c
-    COMMAND ${CMAKE_C_COMPILER} -std=c17 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s
+    COMMAND ${CMAKE_C_COMPILER} -std=c23 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s
         -ffreestanding -fno-stack-protector -fcf-protection=none -mgeneral-regs-only
         -Wl,-T,stub/stub.lds,--hash-style=both,--build-id=none,--no-undefined,-soname,linux-vdso.so.1
         -o ${stub}.so ${stub_sources}

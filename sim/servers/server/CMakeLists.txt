@@ -2,7 +2,7 @@
 # libvoidstar.so runs inside supervised programs, which exist only on x86-64.
 set(voidstar ${CMAKE_CURRENT_BINARY_DIR}/voidstar)
 if(FAULTLINE_HAS_SUPERVISOR)
-    set(make_voidstar ${CMAKE_C_COMPILER} -std=c17 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s
+    set(make_voidstar ${CMAKE_C_COMPILER} -std=c23 -O2 -Wall -Wextra -I${PROJECT_SOURCE_DIR} -fPIC -shared -nostdlib -s
         -ffreestanding -fno-stack-protector -fcf-protection=none
         -Wl,--hash-style=both,--build-id=none,--no-undefined,-soname,libvoidstar.so -o ${voidstar}.so sdk/voidstar.c)
 else()

@@ -125,7 +125,7 @@ static void receive_peer_reset(struct sim_machine *machine, const struct sim_fra
     }
     uint64_t id = frame->connection == 0 ? peer_id(machine, frame->from) : RAFT_NONE;
     if (id != RAFT_NONE) {
-        machine->world->target->unreachable(machine, local_ns, id);
+        machine->world->target->peer_unreachable(machine, local_ns, id);
     }
 }
 

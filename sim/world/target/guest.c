@@ -209,7 +209,7 @@ struct sim_target *sim_target_guest(struct guest_core *core)
     target->stop = stop;
     target->kill = kill_member;
     target->receive = receive;
-    target->unreachable = peer_unreachable;
+    target->peer_unreachable = peer_unreachable;
     target->due = due;
     target->stage = run_stage;
     target->is_blocked = is_blocked;

@@ -106,7 +106,7 @@ struct sim_target {
     /* Steps on the world's processor model, with SIM_CAN_INTERNALS. Times are local. */
     void (*receive)(struct sim_machine *machine, uint64_t now_ns, uint64_t connection,
                     const struct wire_message *message);
-    void (*unreachable)(struct sim_machine *machine, uint64_t now_ns, raft_id peer);
+    void (*peer_unreachable)(struct sim_machine *machine, uint64_t now_ns, raft_id peer);
     void (*due)(struct sim_machine *machine, uint64_t now_ns);
     void (*stage)(struct sim_machine *machine, uint64_t now_ns, enum host_stage stage);
     /* Optional. While it returns true, the member takes only disk completions. */

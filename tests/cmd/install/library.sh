@@ -40,7 +40,7 @@ try clang++ -std=c++17
 
 # The package must not define target names that a user's project might use.
 cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(other C)
 foreach(name flags strict core sim reports)
     add_library(${name} INTERFACE)

@@ -10,7 +10,7 @@ compiler=$2
 mkdir core
 
 cat >CMakeLists.txt <<END
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(groups C)
 set(FAULTLINE_UNITY_BUILD ON)
 include($root/sim/cmd/unity.cmake)

@@ -31,7 +31,7 @@ END
 with_ctest() {
     cp "$here/subject.c" .
     cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.16)
+cmake_minimum_required(VERSION 4.4)
 project(subject C)
 enable_testing()
 add_executable(subject subject.c)

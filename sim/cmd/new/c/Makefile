@@ -4,7 +4,7 @@ CPPFLAGS ?= -Iinclude
 FAULTLINE ?= '@PROGRAM@'
 
 core.so: core.c
-	$(CC) -std=c11 $(CPPFLAGS) $(CFLAGS) -fPIC -shared -o $@ $^ $(LDLIBS)
+	$(CC) -std=c23 $(CPPFLAGS) $(CFLAGS) -fPIC -shared -o $@ $^ $(LDLIBS)
 
 run: core.so
 	$(FAULTLINE) run first.lua --core ./core.so

@@ -4,7 +4,7 @@ CPPFLAGS ?= -Iinclude
 FAULTLINE ?= '@PROGRAM@'
 
 core.so: core.cpp
-	$(CXX) -std=c++17 $(CPPFLAGS) $(CXXFLAGS) -fPIC -shared -o $@ $^ $(LDLIBS)
+	$(CXX) -std=c++23 $(CPPFLAGS) $(CXXFLAGS) -fPIC -shared -o $@ $^ $(LDLIBS)
 
 run: core.so
 	$(FAULTLINE) run first.lua --core ./core.so

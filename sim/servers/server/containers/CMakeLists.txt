@@ -2,7 +2,7 @@
 # stop_faults runs inside containers, which exist only on x86-64.
 set(program ${CMAKE_CURRENT_BINARY_DIR}/stop_faults)
 if(FAULTLINE_HAS_SUPERVISOR)
-    set(make_program ${CMAKE_C_COMPILER} -std=c17 -O2 -Wall -Wextra -static -no-pie -nostdlib -s -ffreestanding
+    set(make_program ${CMAKE_C_COMPILER} -std=c23 -O2 -Wall -Wextra -static -no-pie -nostdlib -s -ffreestanding
         -fno-stack-protector -fcf-protection=none -Wl,--build-id=none -o ${program} stop_faults.c)
 else()
     set(make_program ${CMAKE_COMMAND} -E copy stop_faults.c ${program})

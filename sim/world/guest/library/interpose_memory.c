@@ -10,6 +10,7 @@
 #include <malloc.h>
 #include <mimalloc.h>
 #include <stdarg.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -50,7 +51,7 @@ void *calloc(size_t count, size_t size)
     if (!inside) {
         return HOST(calloc)(count, size);
     }
-    if (__builtin_mul_overflow(count, size, &all)) {
+    if (ckd_mul(&all, count, size)) {
         errno = ENOMEM;
         return NULL;
     }
@@ -99,7 +100,7 @@ size_t malloc_usable_size(void *block)
 void *reallocarray(void *block, size_t count, size_t size)
 {
     size_t all = 0;
-    if (__builtin_mul_overflow(count, size, &all)) {
+    if (ckd_mul(&all, count, size)) {
         errno = ENOMEM;
         return NULL;
     }

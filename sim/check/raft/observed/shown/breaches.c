@@ -140,7 +140,7 @@ bool shown_cite_restart(struct check_breach *breach, const struct check_sighting
 
 /* --- breaches that fit several rules --- */
 
-_Static_assert(CHECK_RULE_COUNT <= 64, "each rule has a bit in `alternatives`");
+static_assert(CHECK_RULE_COUNT <= 64, "each rule has a bit in `alternatives`");
 
 static uint64_t rule_bit(enum check_shown_rule rule)
 {
