@@ -34,12 +34,32 @@ case $destination in *.deb | *.tar.gz | *.tgz)
     fi
     ;;
 esac
+
+# CMakeLists.txt demands the same versions.
+has_recent_tools() {
+    printf '#if __GNUC__ < 16 && __clang_major__ < 22\n#error\n#endif\n' | "${CC:-cc}" -E - &&
+        cmake --version | awk -F '[ .]' 'NR == 1 { is_recent = $3 * 100 + $4 >= 404 } END { exit !is_recent }'
+} >/dev/null 2>&1
+
+# A Debian package must link Debian's libraries, and a compiler that the user has named must not be replaced.
+if ! has_recent_tools && command -v micromamba >/dev/null 2>&1 && [ -z "${CC:-}" ] &&
+    [ "${CONDA_DEFAULT_ENV:-}" != faultline ] && [ "$destination" = "${destination%.deb}" ]; then
+    echo "building in conda-forge's environment \"faultline\", since this system lacks gcc 16 or CMake 4.4" >&2
+    micromamba run --name faultline cmake --version >/dev/null 2>&1 ||
+        micromamba create --quiet --yes --file "$root/scenarios/environment.yml"
+    exec micromamba run --name faultline sh "$0" "$@"
+fi
+
 case $destination in
 # dpkg-dev and file determine the package's dependencies.
 *.deb) sh "$root/scenarios/install.sh" dpkg-dev file mkdocs python3-pygments ;;
 *.tar.gz | *.tgz) sh "$root/scenarios/install.sh" patchelf ;;
 *) sh "$root/scenarios/install.sh" ;;
 esac
+if ! has_recent_tools; then
+    echo "build: expected gcc 16 or clang 22, and CMake 4.4, or later. Install them, or micromamba; see scenarios/manual/installation.md" >&2
+    exit 2
+fi
 mkdir -p "$folder"
 clash=$(realpath "$folder")/clash
 # make starts three more processes for each file. A folder keeps the generator that it has.

@@ -18,7 +18,7 @@ jobs:
   build:
     if: ${{ github.event_name != 'push' || github.ref_name == github.event.repository.default_branch }}
     runs-on: ubuntu-latest
-    container: debian:12
+    container: { image: "mambaorg/micromamba:2-debian12", options: --user root } # micromamba supplies the compiler.
     timeout-minutes: 30
     outputs: { builds_server: "${{ env.FAULTLINE_BUILD_SERVER != '' }}" } # A job's `if` cannot read `env`.
     steps:

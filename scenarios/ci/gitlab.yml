@@ -22,7 +22,7 @@ workflow:
     - when: always
 
 faultline build:
-  image: debian:12
+  image: { name: "mambaorg/micromamba:2-debian12", entrypoint: [""], docker: { user: root } } # micromamba supplies the compiler.
   timeout: 30 minutes
   cache:
     key: faultline

@@ -157,7 +157,8 @@ static void write_preparation(FILE *out, const char *indent, const struct cmd_jo
 static bool write_server_line(FILE *out, const char *line, const char *server)
 {
     /* Debian 12 has no Valkey. */
-    if (strcmp(server, "valkey") == 0 && write_replaced(out, line, "debian:12", "debian:13")) {
+    if (strcmp(server, "valkey") == 0 && (write_replaced(out, line, "debian:12", "debian:13") ||
+                                          write_replaced(out, line, "debian12", "debian13"))) {
         return true;
     }
 

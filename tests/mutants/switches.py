@@ -40,7 +40,7 @@ def with_switches(text, mutants, ids):
 
 
 def c_string(text):
-    return json.dumps(text, ensure_ascii=False).replace("?", "\\?")  # C17 has trigraphs.
+    return json.dumps(text, ensure_ascii=False)
 
 
 class Switches:

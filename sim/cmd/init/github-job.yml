@@ -11,7 +11,7 @@ jobs:
   faultline:
     if: ${{ github.event_name != 'push' || github.ref_name == github.event.repository.default_branch }}
     runs-on: ubuntu-latest
-    container: debian:12
+    container: { image: "mambaorg/micromamba:2-debian12", options: --user root } # micromamba supplies the compiler.
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7

@@ -7,7 +7,7 @@ variables:
   FAULTLINE_REF: ""
 
 faultline:
-  image: debian:12
+  image: { name: "mambaorg/micromamba:2-debian12", entrypoint: [""], docker: { user: root } } # micromamba supplies the compiler.
   timeout: 1 hour
   cache: { key: faultline, paths: [faultline-cache, faultline-night], when: always }
   script:

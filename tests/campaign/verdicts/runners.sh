@@ -41,7 +41,7 @@ prints 0 '^A known failure' "$tap\\n    not ok 1 - old\\nnot ok 1 - parent\\nnot
 prints 1 '^new fails' "$tap\\nnot ok 1 - old\\nnot ok 2 - new\\n$summary" 1
 prints 3 'without a name' "$tap\\nnot ok 1 - old\\nnot ok 2 - old\\n$summary" 1
 
-node --test-reporter=tap -e 0 2>/dev/null || skip "the last case needs Node.js 20"
+node --test-reporter=tap -e 0 2>/dev/null || skip "the last case needs Node.js"
 test_case "Node.js exits with 0 after a failure, before its summary"
 once 1 '^elects fails' -- node --test-reporter=spec exit.test.js
 finish

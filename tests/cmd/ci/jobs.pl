@@ -45,7 +45,8 @@ sub needs {
 # begin NAME JOB ALWAYS: a script; its words come behind.
 sub begin {
     my ($name, $job, $always, $image) = @_;
-    die "$path: found $image as the image of $name, expected debian:12\n" unless $image eq 'debian:12';
+    $image = $image->{image} // $image->{name} if ref $image;
+    die "$path: found $image as the image of $name, expected Debian 12\n" unless $image =~ m{^(debian:|mambaorg/micromamba:2-debian)12$};
     open my $out, '>', sprintf('%s/%02d.job', $folder, ++$count) or die "$folder: $!\n";
     printf $out "job %s %s%s\n", quoted($name), $always ? 'always' : 'success', join '', map { ' ' . quoted($_) } @{needs($job)};
     return $out;

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
-# Functions that create and enter a minimal Debian system. Needs root, debootstrap and a Debian mirror.
+# Functions that create and enter a minimal Debian system. Needs root, debootstrap, micromamba and a Debian mirror.
 
 # bare FOLDER [RELEASE]: create the system unless it exists.
 bare() {
@@ -19,6 +19,8 @@ fresh() {
     rm -rf "$2"
     cp -a "$1" "$2"
     cp /etc/resolv.conf /etc/hosts "$2/etc"
+    # No release of Debian packages both gcc 16 and CMake 4.4.
+    cp "$(command -v micromamba)" "$2/usr/local/bin"
     # A site's package mirror may need the site's certificate authorities.
     [ ! -d /usr/local/share/ca-certificates ] || cp -rL /usr/local/share/ca-certificates "$2/usr/local/share"
     # The copy reads the host's mirror, so it follows the host's policy on the age of that mirror's lists.

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# conda.sh PROGRAM: an ordinary user builds an archive from scenarios/environment.yml, with the oldest supported CMake.
+# conda.sh PROGRAM: an ordinary user builds an archive from scenarios/environment.yml.
 # The archive runs on glibc 2.34, and gives PROGRAM's digests.
 set -eu
 root=$(cd "$(dirname "$0")/../../.." && pwd)
@@ -9,15 +9,12 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 requires micromamba git
 [ "$(uname -m)" = x86_64 ] || skip "the environment is for x86-64"
 
-# The old CMake needs older libraries, and so has an environment of its own.
 export CONDA_PKGS_DIRS="$work/packages"
 micromamba create --quiet --yes --prefix "$work/env" --file "$root/scenarios/environment.yml" >out 2>&1 || abort "no environment"
-micromamba create --quiet --yes --prefix "$work/cmake" --channel conda-forge cmake=3.22 >out 2>&1 || abort "no CMake 3.22"
-mkdir bin source
-ln -s "$work/cmake/bin/cmake" bin/
+mkdir source
 git -C "$root" ls-files -z | tar -c -C "$root" --null -T - | tar -x -C source
 
-set -- env -i HOME="$work" CONDA_PREFIX="$work/env" PATH="$work/bin:$work/env/bin:/usr/bin:/bin"
+set -- env -i HOME="$work" CONDA_PREFIX="$work/env" PATH="$work/env/bin:/usr/bin:/bin"
 if [ "$(id -u)" = 0 ]; then
     chown -R 65534 "$work"
     set -- setpriv --reuid 65534 --regid 65534 --clear-groups "$@"

@@ -23,7 +23,7 @@ cd "$work"
 
 cd usr/include/faultline
 find . -name '*.h' | sort >"$work/headers"
-{ echo ./core.h && "$2" -MM -I. core/library.h | tr -s ' \\' '\n' | sed -n 's|^core/|./&|p'; } | sort -u >"$work/reached"
+{ echo ./core.h && "$2" -MM -I. core/library.h | tr -s '\\ ' '\n' | sed -n 's|^core/|./&|p'; } | sort -u >"$work/reached"
 find . -type f | sort | cmp - "$work/reached" || fail "the installed headers are not those that core.h and library.h include"
 is "the libraries" libfaultline_core.a "$(find "$work/usr" -name '*.a' -printf %f)"
 while read -r header; do

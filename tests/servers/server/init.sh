@@ -11,8 +11,8 @@ for name in etcd consul dqlite galera hashicorp mariadb mongodb nats ovsdb postg
     test_case "$name"
     gives 0 "server --get $name" init "$name" --server "$name"
     has "^server=$name\$" "$name/pull-request.sh"
-    [ "$name" = valkey ] && image=debian:13 || image=debian:12
-    is "the images" "$image" "$(sed -n 's/ *container: //p' "$name"/.github/workflows/*.yml | sort -u)"
+    [ "$name" = valkey ] && release=13 || release=12
+    is "the images' Debian" "$release" "$(sed -n 's/ *container: .*debian:*\([0-9]*\).*/\1/p' "$name"/.github/workflows/*.yml | sort -u)"
     case $name in mongodb | vault) continue ;; esac # drivers/mature.sh runs them.
     case ${FAULTLINE_DEEP:-}:$name in 1:* | *:etcd | *:postgres | *:redis) ;; *) continue ;; esac
     if [ "$name" = valkey ] && ! apt-cache show valkey-server >out 2>&1; then
