@@ -28,6 +28,7 @@ scenario "a failed leader is replaced" {
   measures = { ["leader.elected"] = { "terms_used" }, ["leader.election-time"] = { "election_time" },
                ["leader.no-writes"] = { "write_gap" } },
   needs = common.needs("leader"),
+  intends = { "failed_requests", "skipped_assertion" }, -- A system may lack failover, or have too few members for it.
   seeds = (common.on_etcd(3) or 1) * common.SEEDS,
   cluster = common.cluster(),
   run = function(c)

@@ -216,6 +216,7 @@ scenario "a backup taken under load restores" {
 
 scenario "all members lose power under load" {
   claims = { "several.at-once" },
+  intends = { "idle_trigger" }, -- A server that seldom syncs loses power at the deadline instead.
   arms = common.on_etcd { "durability" },
   needs = { "registers", "power_loss" },
   seeds = common.SEEDS,
