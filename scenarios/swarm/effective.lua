@@ -12,7 +12,9 @@ return function(members, obstacles, requested)
       obstacles[name] = ("needs at least %s members"):format(NUMBERS[kind.members])
     end
   end
-  for _, kind in ipairs { "disk_failure", "replace" } do obstacles[kind] = "exists only in the built-in core's fuzzer" end
+  for _, kind in ipairs { "disk_failure", "replace" } do
+    obstacles[kind] = "exists only in the built-in core's fuzzer"
+  end
   local option = requested and "--faults" or "--param faults"
   for kind in (requested or param("faults", "")):gmatch "[^,]+" do
     if obstacles[kind] then error(("%s: %s %s"):format(option, kind, obstacles[kind]), 0) end

@@ -92,7 +92,8 @@ scenario "a follower comes back with an older copy of its directory" {
 -- its holder expects.
 scenario "a lock passes on as its lease ends, by clocks that drift" {
   tags = { "judges" }, seeds = 20,
-  cluster = { members = 1 }, network = { tcp = false, latency = 10*us }, disk = { sync = 0 }, clock = { drift = 1000*ppm },
+  cluster = { members = 1 }, network = { tcp = false, latency = 10*us }, disk = { sync = 0 },
+  clock = { drift = 1000*ppm },
   run = function(c)
     c:await_healthy { within = 10*s }
     local holder, next_one = c:client(), c:client()

@@ -1,5 +1,6 @@
 -- Counts the elections of a plain long run, with which to check the estimate of servers/claims/stalls.lua.
--- The page's histogram has only the log's syncs, and already includes their waits for the store. So commits are free here.
+-- The page's histogram has only the log's syncs, and already includes their waits for the store. So commits are free
+-- here.
 scenario "a long time without a fault" { cluster = { commit_interval = 0 }, seeds = 1, run = function(c)
   c:await_healthy()
   local duration = param("hours", 1) * hour

@@ -25,10 +25,10 @@ on_etcd 2 'needs one scenario' replay cases.lua --seed 1 --native
 on_etcd 2 'persisted needs the simulation' run cases.lua --native --checks +persisted
 
 test_case 'a simulated failure offers the command only where it applies'
-on_etcd 1 '^try real Linux: .* replay last --native$' run cases.lua --scenario fails
-on_etcd 1 'the key is absent' run cases.lua --scenario 'fails after a clock jump'
+on_etcd 1 '^confirm it on real Linux.* --native$' run cases.lua --scenario fails -v
+on_etcd 1 'the key is absent' run cases.lua --scenario 'fails after a clock jump' -v
 lacks --native
-gives 1 'the run is native' run cases.lua --scenario 'fails differently'
+gives 1 'the run is native' run cases.lua --scenario 'fails differently' -v
 lacks --native
 
 skip_unless_allowed

@@ -24,7 +24,8 @@ since_3_5 "a connection waits for its retransmission after a cut" { seeds = 1,
     eventually(function() return load.ok > before end)
     record("first_write_time", now() - healed)
   end,
-  expect = { { of = "first_write_time", stat = "min", min = 4*s }, { of = "first_write_time", stat = "max", max = 7*s } },
+  expect = { { of = "first_write_time", stat = "min", min = 4*s },
+             { of = "first_write_time", stat = "max", max = 7*s } },
 }
 
 scenario "a renewal waits for a leader that hangs" { seeds = 1,
@@ -70,7 +71,8 @@ scenario "store commits block the apply" { seeds = 1,
     load:stop()
     record("median_latency", load.p50)
   end,
-  expect = { { of = "median_latency", stat = "min", min = 600*ms }, { of = "median_latency", stat = "max", max = 2*s } },
+  expect = { { of = "median_latency", stat = "min", min = 600*ms },
+             { of = "median_latency", stat = "max", max = 2*s } },
 }
 
 scenario "an addition that reaches a removed leader is lost" { seeds = 2,

@@ -23,7 +23,7 @@ etcd)
     ;;
 client)
     on_etcd 0 '0 did not' run "$twin/client.lua"
-    if ! "$etcd" --version | grep -q '^etcd Version: 3\.4\.'; then
+    if ! "${etcd:?}" --version | grep -q '^etcd Version: 3\.4\.'; then
         test_case "the built-in client's pings are real"
         on_etcd 0 'c2 .* receives Refusal from m1' replay "$twin/client.lua" --seed 1 --scenario 'etcd disconnects both for their pings' -v
     fi

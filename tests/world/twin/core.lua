@@ -67,9 +67,10 @@ scenario "a snapshot brings the leader's free space along" { cluster = { snapsho
   end,
 }
 
--- The first renewal waits for its timeout, which ends in the next fault-free period. `prompt` must allow those behind it
--- that long, and no longer: the mutant stream-stalls never serves them.
-scenario "renewals wait behind one that was lost" { network = { tcp = false }, cluster = { election = 500*ms, heartbeat = 50*ms },
+-- The first renewal waits for its timeout, which ends in the next fault-free period. `prompt` must allow those behind
+-- it that long, and no longer: the mutant stream-stalls never serves them.
+scenario "renewals wait behind one that was lost" {
+  network = { tcp = false }, cluster = { election = 500*ms, heartbeat = 50*ms },
   run = function(c)
     c:await_healthy()
     local leader, follower = c:leader(), c:followers()[1]

@@ -1,5 +1,5 @@
--- Removes from etcd's replies what depends on timing. Each rule has its reason here, and tests/script/comparison/normal.lua
--- shows a real difference just outside it.
+-- Removes from etcd's replies what depends on timing. Each rule has its reason here, and
+-- tests/script/comparison/normal.lua shows a real difference just outside it.
 
 local normal = {}
 

@@ -1,5 +1,5 @@
--- etcd's v3 API: every call, and the meaning of every field of its request. tests/scenarios/swarm/schema.py compares this with
--- the protobuf descriptors inside an etcd binary.
+-- etcd's v3 API: every call, and the meaning of every field of its request. tests/scenarios/swarm/schema.py compares
+-- this with the protobuf descriptors inside an etcd binary.
 --
 -- A field's type is a message of this file or a domain of values.lua. `[]` makes it a list, and `!` makes it present in
 -- every request. A request has one of the fields that end with `|`.

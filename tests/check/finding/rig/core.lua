@@ -160,7 +160,8 @@ function core.led_from_snapshot(options)
   core.perform()
 end
 
--- All members are restored from a backup into another cluster, whose id this returns. With `is_bootstrap`, they found it afresh.
+-- All members are restored from a backup into another cluster, whose id this returns. With `is_bootstrap`, they found
+-- it afresh.
 function core.restore(backup, id, is_bootstrap)
   id = id or core.CLUSTER + 1
   backup = with({ cluster_id = core.CLUSTER, index = core.index, revision = core.revision }, backup)

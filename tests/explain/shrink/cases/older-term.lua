@@ -1,4 +1,5 @@
--- The start of the Raft paper's figure 8, as shrink reduces it. No later leader replaces the entries, so no client notices.
+-- The start of the Raft paper's figure 8, as shrink reduces it. No later leader replaces the entries, so no client
+-- notices.
 scenario "copies of an older term's entries" { seeds = 60, intends = { "expired_wait" }, run = function(c)
   c:demand { rule = "commit of an older term's entry" }
   c:await_healthy()

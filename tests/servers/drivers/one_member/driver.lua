@@ -1,5 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
-local driver = { name = "kv", programs = { "./kv.py" }, guarantees = { "history", "durability", "progress" }, ready = 7000,
+local driver = { name = "kv", programs = { "./kv.py" }, guarantees = { "history", "durability", "progress" },
+  ready = 7000,
   cluster = { members = 1 }, modes = { "bootstrap", "restore" }, exits = { stop = 0 } }
 function driver.start(m)
   if m.mode == "restore" then write_file("/data/db", m.backup) end

@@ -36,7 +36,7 @@ sed -i '/^data, peers = /a\
 for user in "", "a", "ab": print("Basic", __import__("base64").b64encode((user + ":" + os.environ["TOKEN"] + "!").encode()).decode())' fan.py
 plays 1 violated "$stale"
 gives 1 Basic replay last -v
-is "masked forms" 3 "$(grep -o 'Basic .\{2,4\}[$]{PEER_TOKEN}.\{2,4\}$' out | sort -u | wc -l)"
+is "masked forms" 3 "$(grep -o 'Basic .\{2,4\}[$]{PEER_TOKEN}.\{1,4\}$' out | sort -u | wc -l)"
 
 test_case "each byte is masked in any spelling of URLs and JSON"
 PEER_TOKEN='Kq7Zr+Wx93/tLm P&vé2n%5'

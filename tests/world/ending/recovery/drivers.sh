@@ -43,12 +43,12 @@ fails_to_recover ': m[23] served 0 of [0-9]* writes' no-writes "$modes" --scenar
 
 for kind in no-reads freezes late-relapse unreliable-then-dead ${FAULTLINE_DEEP:+dead flaps}; do
     test_case "a measured follower: $kind"
-    fails_to_recover '' $kind "$modes" --scenario 'a follower crashes, and restarts later'
+    fails_to_recover '' "$kind" "$modes" --scenario 'a follower crashes, and restarts later'
 done
 
 for kind in relapse flaps freezes brief-lapses no-writes slow-writes ${FAULTLINE_DEEP:+dead}; do
     test_case "a follower at the end of a run: $kind"
-    fails_to_recover ': m3' $kind restart-follower.lua
+    fails_to_recover ': m3' "$kind" restart-follower.lua
 done
 
 test_case "the figure is the start of the sustained period"
