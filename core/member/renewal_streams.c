@@ -37,9 +37,10 @@ bool member_stream_holds(struct member *member, uint64_t connection, const struc
         memmove(stream->waiting, stream->waiting + stream->first, stream->end * sizeof *stream->waiting);
         stream->first = 0;
     }
-    stream->waiting =
-        base_grow(member->allocator, stream->waiting, &stream->capacity, stream->end, sizeof *stream->waiting);
-    stream->waiting[stream->end++] = (struct member_renewal){.request_id = request->id, .lease = request->lease};
+    stream->waiting = base_grow(member->allocator, stream->waiting, &stream->capacity, stream->end,
+                                sizeof *stream->waiting);
+    stream->waiting[stream->end++] =
+        (struct member_renewal){.request_id = request->id, .lease = request->lease};
     return true;
 }
 

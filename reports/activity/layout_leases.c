@@ -7,7 +7,6 @@
 #include "reports/activity/layout.h"
 #include "sim/base/memory.h"
 
-
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>

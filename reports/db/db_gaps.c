@@ -4,11 +4,11 @@
 
 #include "reports/db/db_read.h"
 #include "reports/db/db_state.h"
-#include "sim/campaign/sharding.h"
 #include "sim/campaign/command.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/sharding.h"
 #include "sim/campaign/text_stream.h"
 
 #include <assert.h>

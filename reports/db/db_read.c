@@ -214,7 +214,8 @@ static void read_lists(struct report_db_reader *reader, sqlite3_int64 seed, stru
     while ((row = take(reader, DB_METRIC_TIMES, seed, &is_taken)) != NULL) {
         if (report_db_number(row, 1) < outcome->metric_count) {
             bool has_time = sqlite3_column_type(row, 2) != SQLITE_NULL;
-            outcome->metrics[report_db_number(row, 1)].time_ns = has_time ? report_db_number(row, 2) : SCRIPT_NO_TIME;
+            outcome->metrics[report_db_number(row, 1)].time_ns =
+                has_time ? report_db_number(row, 2) : SCRIPT_NO_TIME;
         }
     }
     while ((row = take(reader, DB_SOMETIMES, seed, &is_taken)) != NULL) {

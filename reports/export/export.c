@@ -5,8 +5,8 @@
 #include "sim/base/affixes.h"
 #include "sim/base/environment.h"
 #include "sim/base/memory.h"
-#include "sim/campaign/timeline/relevant.h"
 #include "sim/base/utf8.h"
+#include "sim/campaign/timeline/relevant.h"
 #include "sim/world/trace/details.h"
 
 #include <stdlib.h>

@@ -6,8 +6,8 @@
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/timeline/relevant.h"
-#include "sim/world/trace/details.h"
 #include "sim/world/options.h"
+#include "sim/world/trace/details.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -2,7 +2,6 @@
 #include "reports/html/divergence.h"
 #include "sim/base/memory.h"
 
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -7,8 +7,8 @@
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/verdicts/verdict.h"
 
-#include <stdio.h>
 #include <jansson.h>
+#include <stdio.h>
 
 /* The CSS class: "good", "bad" or "open". */
 const char *report_html_class(enum campaign_verdict verdict);

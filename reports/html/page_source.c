@@ -4,9 +4,9 @@
 
 #include "reports/text.h"
 #include "sim/base/affixes.h"
-#include "sim/base/text_file.h"
 #include "sim/base/environment.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_file.h"
 #include "sim/campaign/timeline/script/print.h"
 #include "sim/check/finding/finding.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/plot/plot_page.h"
 
-#include "reports/plot/plot_units.h"
 #include "reports/plot/plot_axis.h"
+#include "reports/plot/plot_units.h"
 
 #include <string.h>
 

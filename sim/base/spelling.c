@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 enum {
-    FORKS_MAX = 12, /* Only a percent sign and a backslash can be read in two ways. */
+    FORKS_MAX = 12,         /* Only a percent sign and a backslash can be read in two ways. */
     ESCAPED_BYTES_MAX = 12, /* For one byte of a value, inside the outermost escapes. */
     FIRST_SUPPLEMENTARY = 0x10000
 };
@@ -209,7 +209,8 @@ static struct sim_spelled match_layers(struct base_bytes text, struct base_bytes
 
     /* Only a byte that encoders escape can have been escaped twice. */
     bool has_escape = spelled.text_size > spelled.value_size;
-    bool stops_at_escape = spelled.text_size < text.size && sim_spelling_is_escape(text.data[spelled.text_size]) &&
+    bool stops_at_escape = spelled.text_size < text.size &&
+                           sim_spelling_is_escape(text.data[spelled.text_size]) &&
                            !isalnum(value.data[spelled.value_size]);
     bool follows_mark = spelled.value_size > 0 && sim_spelling_is_escape(value.data[spelled.value_size - 1]);
     for (const char *mark = "%\\"; *mark != '\0' && (has_escape || stops_at_escape || follows_mark); mark++) {

@@ -126,7 +126,8 @@ char *sim_decode_text(struct base_bytes bytes, const char **why)
 {
     struct sim_decoder decoder = {0};
     struct base_buffer text = {.allocator = &sim_memory};
-    bool is_valid = sim_decoder_add(&decoder, bytes, &text) && sim_decoder_add(&decoder, (struct base_bytes){0}, &text);
+    bool is_valid =
+        sim_decoder_add(&decoder, bytes, &text) && sim_decoder_add(&decoder, (struct base_bytes){0}, &text);
     sim_decoder_release(&decoder);
 
     if (!is_valid) {

@@ -3,8 +3,8 @@
 #include "sim/campaign/command_line.h"
 
 #include "sim/base/memory.h"
-#include "sim/campaign/print.h"
 #include "sim/base/utf8.h"
+#include "sim/campaign/print.h"
 
 #include <stdlib.h>
 #include <string.h>

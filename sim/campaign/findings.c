@@ -244,8 +244,7 @@ static bool is_in_scope(const struct campaign_tally *tally, size_t slot)
 bool campaign_entry_accepts(const struct campaign_tally *tally, size_t slot,
                             const struct campaign_finding *finding)
 {
-    return is_in_scope(tally, slot) &&
-           check_known_matches(tally->accepted, slot, finding->record);
+    return is_in_scope(tally, slot) && check_known_matches(tally->accepted, slot, finding->record);
 }
 
 static bool is_used(const struct campaign_tally *tally, size_t slot)

@@ -47,8 +47,7 @@ static bool is_module(const struct campaign_plan *plan, const struct stat *file)
 static bool is_in_options(const struct campaign_plan_options *options, const struct stat *file)
 {
     bool is_named = is_at(file, options->server);
-    for (size_t slot = 0; slot < sizeof options->cluster / sizeof options->cluster[0];
-         slot++) {
+    for (size_t slot = 0; slot < sizeof options->cluster / sizeof options->cluster[0]; slot++) {
         is_named |= is_at(file, options->cluster[slot]);
     }
     return is_named;
@@ -115,10 +114,11 @@ bool campaign_ignore_file(struct campaign_plan *plan, const struct campaign_plan
 
     const enum script_file_form form = script_form_of(empty);
     if (form == SCRIPT_FORM_NOTHING || form == SCRIPT_FORM_OPTIONS) {
-        (void)snprintf(error, SCRIPT_TEXT_MAX,
-                       "%.700s: found neither a scenario nor a module, so none of it would run; declare scenario "
-                       "\"NAME\" { run = function(c) … end }, or move the file out of the folder",
-                       path);
+        (void)snprintf(
+            error, SCRIPT_TEXT_MAX,
+            "%.700s: found neither a scenario nor a module, so none of it would run; declare scenario "
+            "\"NAME\" { run = function(c) … end }, or move the file out of the folder",
+            path);
         return false;
     }
 

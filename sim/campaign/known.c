@@ -4,11 +4,11 @@
 #include "sim/base/affixes.h"
 #include "sim/base/encoding.h"
 #include "sim/base/text_file.h"
+#include "sim/base/utf8.h"
 #include "sim/campaign/memory.h"
 #include "sim/check/finding/broken_rule.h"
 #include "sim/check/rule_names.h"
 #include "sim/check/signature.h"
-#include "sim/base/utf8.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -115,7 +115,8 @@ static struct campaign_steps steps_of_requirements(const struct campaign_plan_op
     struct campaign_steps steps = {0};
     const struct campaign_point *miss = campaign_worst_miss(tally);
     if (miss) {
-        add_step(&steps, CAMPAIGN_STEP_REPLAY, campaign_command_replay(plan, tally->scenario, miss->seed, NULL));
+        add_step(&steps, CAMPAIGN_STEP_REPLAY,
+                 campaign_command_replay(plan, tally->scenario, miss->seed, NULL));
     }
 
     for (size_t i = 0; i < tally->sometimes_count && steps.count == 0; i++) {

@@ -7,10 +7,10 @@
 #include "sim/campaign/plan.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
-#include "sim/world/target/target.h"
 #include "sim/world/date.h"
 #include "sim/world/faults/table.h"
 #include "sim/world/plant/kinds.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -128,8 +128,9 @@ static char expected_exhaust[FAULT_NAMES_BYTES + 80];
 #define FIELD(field) LIST(field, 1)
 #define ARRAY(field) LIST(field, sizeof((struct campaign_plan_options){0}.field) / sizeof(const char *))
 
-static_assert(sizeof((struct campaign_plan_options){0}.cluster) == SIM_CLUSTER_FILES_MAX * sizeof(const char *),
-               "the list has a place for each file");
+static_assert(sizeof((struct campaign_plan_options){0}.cluster) ==
+                  SIM_CLUSTER_FILES_MAX * sizeof(const char *),
+              "the list has a place for each file");
 
 static const struct campaign_option options[OPTION_COUNT] = {
 #define OPTION(row, word, users, ...) {.id = OPTION_##row, .name = word, .commands = users, __VA_ARGS__},

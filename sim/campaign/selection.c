@@ -12,7 +12,8 @@
 /* --- scenarios --- */
 
 /* Whether the name is the point's without some of its axes. A name then survives an axis that is added to the grid. */
-static bool names_some_axes(const struct script_scenario *point, const struct script_scenario *whole, const char *name)
+static bool names_some_axes(const struct script_scenario *point, const struct script_scenario *whole,
+                            const char *name)
 {
     const char *rest = sim_after_prefix(name, whole->name);
     const char *separator = " [";
@@ -53,11 +54,16 @@ static bool matches(enum selector selector, const char *value, const struct scri
                     const struct script_scenario *whole)
 {
     switch (selector) {
-    case BY_NAME: return has_name(scenario, whole, value);
-    case BY_FILTER: return strstr(scenario->name, value) != NULL;
-    case BY_TAG: return campaign_scenario_has_tag(scenario, value);
-    case BY_CLAIM: return campaign_claim_is_carried(scenario, value);
-    case SELECTOR_COUNT: break;
+    case BY_NAME:
+        return has_name(scenario, whole, value);
+    case BY_FILTER:
+        return strstr(scenario->name, value) != NULL;
+    case BY_TAG:
+        return campaign_scenario_has_tag(scenario, value);
+    case BY_CLAIM:
+        return campaign_claim_is_carried(scenario, value);
+    case SELECTOR_COUNT:
+        break;
     }
     return false;
 }
@@ -88,7 +94,8 @@ bool campaign_selects(const struct script_scenario *scenario, const struct scrip
 bool campaign_selects_name(const struct campaign_plan_options *options, const char *name)
 {
     const struct script_scenario named = {.name = name};
-    return is_selected_by(BY_NAME, &named, &named, options) && is_selected_by(BY_FILTER, &named, &named, options);
+    return is_selected_by(BY_NAME, &named, &named, options) &&
+           is_selected_by(BY_FILTER, &named, &named, options);
 }
 
 bool campaign_selects_sample_of(const struct campaign_plan_options *options, const char *name)
@@ -117,7 +124,8 @@ bool campaign_selectors_match(const struct campaign_plan *plan, const struct cam
         const char *value;
         for (size_t slot = 0; (value = value_at(options, selector, slot)); slot++) {
             if (!matches_unit(selector, value, plan)) {
-                (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: no scenario matches \"%s\"", names[selector], value);
+                (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: no scenario matches \"%s\"", names[selector],
+                               value);
                 return false;
             }
         }

@@ -196,7 +196,8 @@ bool campaign_short_is_left_to_table(const struct campaign *campaign, const stru
 bool campaign_short_omits(const struct campaign_printer *printer, const struct campaign *campaign,
                           const struct campaign_tally *tally)
 {
-    bool is_answered = printer->is_brief && campaign->options->plan.cluster[0] && misses_only_objectives(tally);
+    bool is_answered =
+        printer->is_brief && campaign->options->plan.cluster[0] && misses_only_objectives(tally);
     bool was_interrupted =
         campaign->plan.takes_turns && campaign->is_enough && tally->is_incomplete &&
         campaign_verdict_of(tally) == CAMPAIGN_VERDICT_HELD; /* By another one's failure. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/memory.h"
 #include "sim/campaign/varied_options.h"
-
+#include "sim/base/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -3,10 +3,10 @@
 #include "sim/check/limits.h"
 
 #include "sim/base/environment.h"
+#include "sim/base/utf8.h"
 #include "sim/check/evidence.h"
 #include "sim/check/signature.h"
 #include "sim/check/state.h"
-#include "sim/base/utf8.h"
 #include "sim/check/verdict.h"
 
 #include <assert.h>

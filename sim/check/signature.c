@@ -3,12 +3,12 @@
 
 #include "core/base/hash.h"
 #include "sim/base/encoding.h"
+#include "sim/base/utf8.h"
 #include "sim/check/finding/anchor.h"
 #include "sim/check/finding/broken_rule.h"
 #include "sim/check/finding/others.h"
 #include "sim/check/finding/prose.h"
 #include "sim/check/table.h"
-#include "sim/base/utf8.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -263,8 +263,7 @@ bool check_finding_matches(const struct check_finding *finding, const char *patt
     return matches_as_placed(&anchored, pattern) || matches_as_placed(finding, pattern);
 }
 
-bool check_known_matches(const struct check_known *known, size_t slot,
-                                     const struct check_finding *finding)
+bool check_known_matches(const struct check_known *known, size_t slot, const struct check_finding *finding)
 {
     if (known->scopes && known->scopes[slot].cause) {
         const char *cause = check_finding_cause_name(finding);

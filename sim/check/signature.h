@@ -57,11 +57,10 @@ bool check_known_covers(const struct check_known *known, size_t slot, const stru
 /* The pattern may name an assertion by its anchor or by its line. */
 bool check_finding_matches(const struct check_finding *finding, const char *pattern);
 /* Whether one entry accepts the finding, wherever that has happened. */
-bool check_known_matches(const struct check_known *known, size_t slot,
-                                     const struct check_finding *finding);
+bool check_known_matches(const struct check_known *known, size_t slot, const struct check_finding *finding);
 /* Whether an entry that covers the subject accepts the finding. `known` may be NULL. */
 bool check_known_accepts(const struct check_known *known, const struct check_finding *finding,
-                                     const struct check_subject *subject);
+                         const struct check_subject *subject);
 /* The checkers that may fail merely because `checker` did. UINT64_MAX if any may. */
 uint64_t check_consequences(enum check_judge checker);
 /* A bit beside the checkers that a continuation returns: it still sees failed expectations, and decides about each. */

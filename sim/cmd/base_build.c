@@ -3,9 +3,9 @@
 #include "sim/cmd/cmd.h"
 
 #include "sim/campaign/run_options.h"
+#include "sim/script/comparison/comparison.h"
 #include "sim/servers/drivers/drivers.h"
 #include "sim/servers/etcd/release.h"
-#include "sim/script/comparison/comparison.h"
 #include "sim/servers/server/host/cache.h"
 #include "sim/servers/server/server.h"
 

@@ -2,11 +2,11 @@
 #include "sim/cmd/cluster_files.h"
 
 #include "sim/campaign/run_options.h"
-#include "sim/servers/cluster/evidence.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/file_kind.h"
-#include "sim/servers/etcd/config/config.h"
 #include "sim/script/cluster/evidence.h"
+#include "sim/servers/cluster/evidence.h"
+#include "sim/servers/etcd/config/config.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -192,7 +192,8 @@ bool cmd_cluster_files_sort(const struct campaign_plan_options *options, struct 
         }
 
         if (earlier && !cmd_is_same_file(earlier, *description)) {
-            fprintf(stderr, "faultline %s: --cluster: %s: found a second description beside %s, expected only one\n",
+            fprintf(stderr,
+                    "faultline %s: --cluster: %s: found a second description beside %s, expected only one\n",
                     command, *description, earlier);
             return false;
         }

@@ -5,8 +5,8 @@
 #include "sim/check/evidence.h"
 #include "sim/cmd/compose.h"
 #include "sim/cmd/plan.h"
-#include "sim/servers/drivers/drivers.h"
 #include "sim/script/run/inputs.h"
+#include "sim/servers/drivers/drivers.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/memory.h"
 #include "sim/cmd/file.h"
-
+#include "sim/base/memory.h"
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -24,7 +24,8 @@ enum { HEAD_BYTES = 1 << 16, BOLT_MAGIC_OFFSET = 16 };
     "(^|[ \t{,.])start *= *function|(^|[ \t{,.])put *= *[\"'[]+[A-Z]* *:[0-9]|^function [a-z_]+\\.start\\("
 #define SETTING_LINE                                                                                         \
     "^(ETCD_[A-Z_]+=|(heartbeat-interval|election-timeout|initial-cluster|data-dir|listen-[a-z]+-urls):|"    \
-    "cluster-init:|etcd-arg\\+?:|server: *[\"']?https://|(ExecStart=|(exec |nohup |sudo )*)[^ =]*etcd( +-| *\\\\))"
+    "cluster-init:|etcd-arg\\+?:|server: *[\"']?https://|(ExecStart=|(exec |nohup |sudo )*)[^ =]*etcd( +-| " \
+    "*\\\\))"
 
 #define MANIFEST_LINE "^(apiVersion|kind):"
 #define SAVE_PAGES "save curl http://MEMBER:2379/metrics of each member"
@@ -84,7 +85,8 @@ static void decode_head(char text[HEAD_BYTES + 1], size_t size)
     struct sim_decoder decoder = {0};
     struct base_buffer decoded = {.allocator = &sim_memory};
     (void)sim_decoder_add(&decoder, (struct base_bytes){(const uint8_t *)text, size}, &decoded);
-    (void)sim_decoder_add(&decoder, (struct base_bytes){0}, &decoded); /* The file's reader reports an error. */
+    (void)sim_decoder_add(&decoder, (struct base_bytes){0},
+                          &decoded); /* The file's reader reports an error. */
     sim_decoder_release(&decoder);
 
     size = decoded.size < HEAD_BYTES ? decoded.size : HEAD_BYTES;

@@ -7,8 +7,8 @@
 #include "sim/base/read_file.h"
 #include "sim/campaign/command_line.h"
 #include "sim/cmd/plan.h"
-#include "sim/servers/etcd/release.h"
 #include "sim/script/catalogue/catalogue.h"
+#include "sim/servers/etcd/release.h"
 
 #include <dirent.h>
 #include <stdio.h>

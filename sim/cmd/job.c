@@ -15,8 +15,8 @@
 #include "sim/base/memory.h"
 #include "sim/campaign/files.h"
 #include "sim/campaign/night/remembered.h"
-#include "sim/campaign/print.h"
 #include "sim/campaign/plan.h"
+#include "sim/campaign/print.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/turns.h"
 #include "sim/cmd/cmd.h"
@@ -131,7 +131,8 @@ static bool check_part_names(const char *list)
 
         if (!is_known) {
             fprintf(stderr,
-                    "job.sh: --without: found \"%.*s\", expected scenarios, regressions, fuzz, failures or cluster\n",
+                    "job.sh: --without: found \"%.*s\", expected scenarios, regressions, fuzz, failures or "
+                    "cluster\n",
                     (int)size, at);
             return false;
         }

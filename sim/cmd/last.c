@@ -183,8 +183,8 @@ static bool is_violated(const struct campaign_tally *tally)
 static void remember_unmet_requirement(const struct campaign *campaign)
 {
     bool has_failed = false;
-    for (const struct campaign_tally *tally = campaign->tallies; tally < campaign->tallies + campaign->tally_count;
-         tally++) {
+    for (const struct campaign_tally *tally = campaign->tallies;
+         tally < campaign->tallies + campaign->tally_count; tally++) {
         const struct cmd_failure unmet = {.plan = &campaign->options->plan, .tally = tally};
         if (is_violated(tally) && cmd_last_remember(&unmet)) {
             return;

@@ -2,8 +2,8 @@
 #include "sim/cmd/cmd.h"
 
 #include "sim/campaign/plan.h"
-#include "sim/servers/drivers/drivers.h"
 #include "sim/script/run/posix_run.h"
+#include "sim/servers/drivers/drivers.h"
 #include "sim/world/target/hooks.h"
 #include "sim/world/target/target.h"
 

@@ -60,7 +60,8 @@ static bool replaces(const struct campaign_word *given, const struct campaign_wo
         return false;
     }
 
-    bool is_same_option = given->option->id == stored->option->id || (gives_seeds(given) && gives_seeds(stored));
+    bool is_same_option =
+        given->option->id == stored->option->id || (gives_seeds(given) && gives_seeds(stored));
     switch (given->option->merge) {
     case MERGE_ONCE:
     case MERGE_WHOLE:
@@ -99,7 +100,8 @@ bool cmd_accept_repetitions(const struct campaign_command *command)
 
         for (const struct campaign_word *earlier = command->words; earlier < word; earlier++) {
             if (replaces(word, earlier) && !is_same_word(earlier, word)) {
-                fprintf(stderr, "faultline %s: %s: found a second value, expected only one; remove the other\n",
+                fprintf(stderr,
+                        "faultline %s: %s: found a second value, expected only one; remove the other\n",
                         command->name, word->option->name);
                 return false;
             }

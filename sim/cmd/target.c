@@ -16,15 +16,15 @@
 #include "sim/cmd/find.h"
 #include "sim/cmd/guesses.h"
 #include "sim/cmd/native.h"
+#include "sim/script/catalogue/catalogue.h"
+#include "sim/script/cluster/quorums.h"
+#include "sim/script/deployment/compose.h"
 #include "sim/servers/drivers/drivers.h"
 #include "sim/servers/etcd/config/config.h"
 #include "sim/servers/etcd/log_line.h"
 #include "sim/servers/etcd/release.h"
-#include "sim/world/guest/load.h"
-#include "sim/script/catalogue/catalogue.h"
-#include "sim/script/cluster/quorums.h"
-#include "sim/script/deployment/compose.h"
 #include "sim/servers/server/server.h"
+#include "sim/world/guest/load.h"
 #include "sim/world/plant/kinds.h"
 
 #include <inttypes.h>
@@ -378,7 +378,8 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
         return false;
     }
     if (config.hazard[0] != '\0' && !plan->options.cluster[0]) { /* --cluster diagnoses it. */
-        fprintf(stderr, "faultline %s: %s. A core cannot model that; remove the setting, or add --server etcd\n",
+        fprintf(stderr,
+                "faultline %s: %s. A core cannot model that; remove the setting, or add --server etcd\n",
                 command, config.hazard);
         return false;
     }
@@ -422,17 +423,17 @@ bool cmd_plan_use_core(struct cmd_plan *plan, const char *command)
     }
     bool has_no_faults = options->faults && strcmp(options->faults, "none") == 0;
     target->choices = (struct sim_choices){.checks = target->choices.checks,
-                                         .faults = options->faults,
-                                         .quorums = options->quorums,
-                                         .is_fuzzing = row->adds_faults && !has_no_faults,
-                                         .is_strict = options->strict != NULL};
+                                           .faults = options->faults,
+                                           .quorums = options->quorums,
+                                           .is_fuzzing = row->adds_faults && !has_no_faults,
+                                           .is_strict = options->strict != NULL};
 
     return (!options->server_config || options->server || configure_core(plan, command)) &&
-                   (!options->cluster[0] || describe_cluster(plan, command)) &&
-                   accept_quorums(options->quorums, target, command) &&
-                   (!options->checks || select_checks(plan, command)) &&
-                   (!options->known[0] || accept_known(plan, command)) &&
-                   (!options->exhaust || select_trial(plan, command)) &&
-                   (!options->plant || select_plants(plan, command)) &&
-                   (!options->base_binaries[0] || cmd_base_build_open(plan, command));
+           (!options->cluster[0] || describe_cluster(plan, command)) &&
+           accept_quorums(options->quorums, target, command) &&
+           (!options->checks || select_checks(plan, command)) &&
+           (!options->known[0] || accept_known(plan, command)) &&
+           (!options->exhaust || select_trial(plan, command)) &&
+           (!options->plant || select_plants(plan, command)) &&
+           (!options->base_binaries[0] || cmd_base_build_open(plan, command));
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
-#include "sim/base/memory.h"
 #include "sim/world/trace/trace.h"
+#include "sim/base/memory.h"
 #include "sim/base/nearest.h"
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"

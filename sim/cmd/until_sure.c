@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/memory.h"
 #include "sim/cmd/until_sure.h"
-
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -5,9 +5,9 @@
 #include "sim/script/deployment/compose.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/run/run.h"
-#include "sim/world/target/hooks.h"
 #include "sim/world/native.h"
 #include "sim/world/option_support.h"
+#include "sim/world/target/hooks.h"
 
 #include <string.h>
 

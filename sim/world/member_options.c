@@ -30,7 +30,8 @@ struct check_options sim_check_options(const struct sim_world *world, const stru
         .observations = world->target->observations,
         .guarantees = world->target->guarantees,
         .client_side = world->target->choices.checks.client_side | world->options.checks_client_side,
-        .off = (world->options.checks_off & ~world->target->choices.checks.forced) | world->target->choices.checks.off,
+        .off = (world->options.checks_off & ~world->target->choices.checks.forced) |
+               world->target->choices.checks.off,
         .known = world->target->choices.checks.known,
         .shown = world->options.checks_shown,
         .quorums = world->options.cluster.quorums,

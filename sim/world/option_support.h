@@ -3,8 +3,8 @@
 #ifndef SIM_WORLD_OPTION_SUPPORT_H
 #define SIM_WORLD_OPTION_SUPPORT_H
 
-#include "sim/world/target/target.h"
 #include "sim/world/options.h"
+#include "sim/world/target/target.h"
 
 /* The last two are ways to run the three before them, and override their columns. */
 enum sim_target_kind {

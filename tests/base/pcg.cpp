@@ -1,7 +1,8 @@
 // The generator gives the numbers of pcg64 in the PCG library.
 // SPDX-License-Identifier: Apache-2.0
 /* test: BUILD/tests/sim_pcg */
-#pragma GCC diagnostic ignored "-Wdate-time" // A template that this test does not use seeds from the time of the build.
+#pragma GCC diagnostic ignored                                                                               \
+    "-Wdate-time" // A template that this test does not use seeds from the time of the build.
 #include <pcg_random.hpp>
 
 #include <cstdint>

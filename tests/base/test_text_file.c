@@ -70,7 +70,8 @@ Test(sim_text_file, nothing_is_guessed_or_dropped)
                  {"\xff\xfe\x3d\xd8x\0", 6, "do not fit"}};
     for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
         const char *why = NULL;
-        cr_assert_null(sim_decode_text((struct base_bytes){(const uint8_t *)files[i].bytes, files[i].size}, &why));
+        cr_assert_null(
+            sim_decode_text((struct base_bytes){(const uint8_t *)files[i].bytes, files[i].size}, &why));
         cr_assert_not_null(strstr(why, files[i].why));
     }
 }

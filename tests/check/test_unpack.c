@@ -108,10 +108,13 @@ Test(check_unpack, what_grows_beyond_measure_is_refused)
 Test(check_unpack, others_are_named)
 {
     refused("PK\x03\x04....", 8,
-            "found a zip archive, expected text in UTF-8, or in UTF-16 with a byte order mark, plain or compressed with gzip or zstd");
+            "found a zip archive, expected text in UTF-8, or in UTF-16 with a byte order mark, plain or "
+            "compressed with gzip or zstd");
     refused("\x7f"
             "ELF\x02\x01\x01\0\0\0",
-            10, "found a NUL byte, expected text in UTF-8, or in UTF-16 with a byte order mark, plain or compressed with gzip or zstd");
+            10,
+            "found a NUL byte, expected text in UTF-8, or in UTF-16 with a byte order mark, plain or "
+            "compressed with gzip or zstd");
     struct check_file_text text;
     cr_assert_not(check_unpack("/nowhere/at/all", &text));
     cr_assert_str_eq(text.error, "found No such file or directory, expected a file that can be read");

@@ -2,13 +2,13 @@
 #include "sim/campaign/exhaust/listing.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/utf8.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/night/remembered.h"
 #include "sim/campaign/plan.h"
 #include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/signature.h"
-#include "sim/base/utf8.h"
 #include "sim/script/unconfirmed.h"
 #include "sim/world/target/target.h"
 

@@ -2,8 +2,8 @@
  * of --exhaust: at the steps of the applications that it fuzzes, or at those of a server's first start. The trials
  * come in their usual order, one of each group of steps first. Each sample is a further unit of the plan. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/campaign/sharding.h"
 #include "sim/campaign/exhaust/listing.h"
+#include "sim/campaign/sharding.h"
 
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"

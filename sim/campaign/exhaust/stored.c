@@ -3,7 +3,6 @@
 #include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
 
-
 #include <jansson.h>
 #include <stdio.h>
 

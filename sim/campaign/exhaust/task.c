@@ -7,8 +7,8 @@
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/check/evidence.h"
 #include "sim/script/run/trial_wipe.h"
-#include "sim/world/target/target.h"
 #include "sim/world/faults/counts.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/memory.h"
 #include "sim/campaign/modes/pictures.h"
-
+#include "sim/base/memory.h"
 
 #include <math.h>
 #include <stdlib.h>

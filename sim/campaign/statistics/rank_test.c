@@ -1,8 +1,7 @@
 /* Tied values share the mean of their ranks. Ranks are doubled, so that this mean is an integer. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/memory.h"
 #include "sim/campaign/statistics/rank_test.h"
-
+#include "sim/base/memory.h"
 
 #include <assert.h>
 #include <math.h>

@@ -213,8 +213,10 @@ static bool has_moved(bool is_upwards, double before, double now, double limit_p
 
 static bool is_beyond(const struct campaign_change *change, double before, double now, double limit_percent)
 {
-    bool has_risen = change->direction != CAMPAIGN_HIGHER_IS_BETTER && has_moved(true, before, now, limit_percent);
-    bool has_fallen = change->direction != CAMPAIGN_LOWER_IS_BETTER && has_moved(false, before, now, limit_percent);
+    bool has_risen =
+        change->direction != CAMPAIGN_HIGHER_IS_BETTER && has_moved(true, before, now, limit_percent);
+    bool has_fallen =
+        change->direction != CAMPAIGN_LOWER_IS_BETTER && has_moved(false, before, now, limit_percent);
     return has_risen || has_fallen;
 }
 

@@ -14,10 +14,10 @@
 #include "sim/campaign/timeline/script/items.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
-#include "sim/world/trace/call_text.h"
-#include "sim/world/trace/details.h"
 #include "sim/world/faults/text.h"
 #include "sim/world/faults/turns.h"
+#include "sim/world/trace/call_text.h"
+#include "sim/world/trace/details.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -74,9 +74,9 @@ struct campaign_story {
     struct campaign_calls *calls;
     struct campaign_service_names *services; /* NULL without a Compose file. */
     struct campaign_witness *witness;
-    void *trail;                        /* A struct sim_trail, or NULL without a finding. */
-    uint64_t event_count;               /* As many as the run's trace has. */
-    bool has_lost_effects;              /* The script had more than can be kept. */
+    void *trail;           /* A struct sim_trail, or NULL without a finding. */
+    uint64_t event_count;  /* As many as the run's trace has. */
+    bool has_lost_effects; /* The script had more than can be kept. */
     bool has_held;
     struct campaign_own_events *own_events;
 };

@@ -55,8 +55,7 @@ size_t campaign_why_rows(const struct campaign_story *timeline, uint64_t number,
     for (uint32_t slot = 0; slot < chain.count; slot++) {
         struct diagnosis_reason *reason = &chain.reasons[slot];
         if (reason->kind == DIAGNOSIS_FAULT) {
-            char *label =
-                campaign_client_names_rewrite(&account->client_names, sim_copy_text(reason->quote));
+            char *label = campaign_client_names_rewrite(&account->client_names, sim_copy_text(reason->quote));
             (void)snprintf(reason->quote, sizeof reason->quote, "%s", label);
             free(label);
         }

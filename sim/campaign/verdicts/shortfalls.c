@@ -101,9 +101,10 @@ static uint64_t count_negative_durations(const struct campaign_tally *tally, con
 
 /* What a bound's metric lacks. */
 struct absent {
-    uint64_t failed_count; /* Failed requests, for which a results file of 0.15.0 or earlier has no latency. */
-    uint64_t run_count;       /* Runs that held without a value; */
-    uint64_t missing_count;   /* of these, the ones that were cut short or had a setback. */
+    uint64_t
+        failed_count;   /* Failed requests, for which a results file of 0.15.0 or earlier has no latency. */
+    uint64_t run_count; /* Runs that held without a value; */
+    uint64_t missing_count; /* of these, the ones that were cut short or had a setback. */
     bool may_break_bound;
 };
 
@@ -111,9 +112,10 @@ static struct absent count_absent(const struct campaign_tally *tally, const stru
                                   const struct campaign_metric *metric)
 {
     assert(metric->held_run_count <= tally->held);
-    struct absent absent = {
-        .failed_count = campaign_count_of(tally, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, row->of, NULL),
-        .run_count = tally->held - metric->held_run_count};
+    struct absent absent = {.failed_count =
+                                campaign_count_of(tally, 1, CHECK_EVIDENCE_REQUESTS_WITHOUT_LATENCY, row->of,
+                                                  NULL),
+                            .run_count = tally->held - metric->held_run_count};
     uint64_t chosen_count = campaign_count_of(tally, 1, CHECK_EVIDENCE_UNRECORDED_BY_CHOICE, row->of, NULL);
     if (absent.run_count > chosen_count) { /* A run that is not judged may be among those. */
         absent.missing_count = absent.run_count - chosen_count;

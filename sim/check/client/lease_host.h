@@ -20,10 +20,10 @@ struct check_disturbance {
 };
 
 struct check_lease_host {
-    uint64_t grace_ns; /* How late a lease may end; 0 is 30 s. */
+    uint64_t grace_ns;     /* How late a lease may end; 0 is 30 s. */
     bool has_etcds_timers; /* They give the grace period instead. */
-    bool is_sticky;    /* A put without a lease may leave its key attached. */
-    double ttl_factor; /* A lease may last so many times its TTL; 0 is 1. */
+    bool is_sticky;        /* A put without a lease may leave its key attached. */
+    double ttl_factor;     /* A lease may last so many times its TTL; 0 is 1. */
     void *context;
     /* The last fault that may have kept the cluster from ending a lease. */
     struct check_disturbance (*find_disturbance)(void *context, struct check_disturbance_query query);

@@ -22,8 +22,7 @@ uint32_t check_observed_client(struct check *check, const char *name)
     return CHECK_FIRST_OBSERVED_CLIENT + slot;
 }
 
-static struct seen_proxy *find_proxy(const struct check_clients *clients, uint32_t client,
-                                           uint32_t member)
+static struct seen_proxy *find_proxy(const struct check_clients *clients, uint32_t client, uint32_t member)
 {
     for (uint32_t slot = 0; slot < clients->proxies.count; slot++) {
         if (clients->proxies.at[slot].client == client && clients->proxies.at[slot].member == member) {

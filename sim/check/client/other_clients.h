@@ -27,7 +27,8 @@ struct check_proxy_place {
 
 /* The client's endpoint for `member` is another process, on this port of the member's machine. That process
  * is a client too, so the writes that it forwards are known from its own requests. */
-void check_client_proxy(struct check *check, uint32_t client, uint32_t member, struct check_proxy_place place);
+void check_client_proxy(struct check *check, uint32_t client, uint32_t member,
+                        struct check_proxy_place place);
 enum check_proxy_state { CHECK_NO_PROXY, CHECK_PROXY_RUNS, CHECK_PROXY_ENDED };
 enum check_proxy_state check_proxy_state_of(const struct check *check, uint32_t client, uint32_t member);
 /* The evidence that the report gives for the allowances that follow: "sh changed a member's files". */

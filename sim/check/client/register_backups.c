@@ -72,12 +72,13 @@ void check_backup_inherit(struct check_clients *clients, const struct seen_reque
     }
 }
 
-void check_backup_compare(struct check_clients *clients, const struct seen_request *read, struct seen_key *key,
-                          const struct seen_value *found)
+void check_backup_compare(struct check_clients *clients, const struct seen_request *read,
+                          struct seen_key *key, const struct seen_value *found)
 {
     struct seen_register *plain = &key->plain;
     uint32_t intent = 0;
-    bool may_be_new = plain->written_stamp > clients->unobserved_until || check_intent_next(clients, key, &intent);
+    bool may_be_new =
+        plain->written_stamp > clients->unobserved_until || check_intent_next(clients, key, &intent);
     if (plain->backed_up.sent == 0 || may_be_new || plain->is_damaged) {
         return;
     }

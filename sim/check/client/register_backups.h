@@ -20,7 +20,7 @@ void check_backup_restored(struct check *check, struct base_bytes file);
 /* The first reply of another cluster has come. The accesses are those of the old one, with its unfinished writes. */
 void check_backup_inherit(struct check_clients *clients, const struct seen_request *request);
 /* The read is among the first that show the key in the new cluster. */
-void check_backup_compare(struct check_clients *clients, const struct seen_request *read, struct seen_key *key,
-                          const struct seen_value *found);
+void check_backup_compare(struct check_clients *clients, const struct seen_request *read,
+                          struct seen_key *key, const struct seen_value *found);
 
 #endif

@@ -96,7 +96,8 @@ static void compare_final(const struct reply *reply, struct seen_key *key, struc
                 clients->needs_final_round = true;
             } else {
                 check_registers_report_disagreement(clients, key, (struct seen_copy){member, value});
-                plain->is_damaged = is_heard(clients, CHECK_STORE); /* Otherwise the searches must report it. */
+                plain->is_damaged =
+                    is_heard(clients, CHECK_STORE); /* Otherwise the searches must report it. */
             }
         } else if (plain->unconfirmed > 0) {
             /* If any replica may answer a read, one round can agree by chance. */

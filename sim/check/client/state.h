@@ -148,7 +148,7 @@ struct seen_register {
     uint32_t unconfirmed;      /* Further reads that must agree. */
     bool is_damaged;           /* A known finding was about this key, so the searches leave it out. */
     struct {
-        uint64_t sent;                /* Of the last write that was acknowledged before a restored backup began; or 0. */
+        uint64_t sent; /* Of the last write that was acknowledged before a restored backup began; or 0. */
         struct seen_witness write;    /* Its acknowledgement. */
         CHECK_LIST(uint64_t) digests; /* The values that the restored key may have. */
     } backed_up;
@@ -431,7 +431,8 @@ struct check_clients {
     CHECK_LIST(struct seen_access) accesses; /* Only for stores without revisions. */
     const struct seen_cluster *register_cluster;
     CHECK_LIST(struct seen_backup) backups;
-    uint64_t restored_stamp; /* When the backup began from which this generation was restored; 0 if unknown. */
+    uint64_t
+        restored_stamp; /* When the backup began from which this generation was restored; 0 if unknown. */
     uint32_t restored_generation;
     uint32_t accesses_checked;
     uint64_t searched_stamp; /* Of the last search with full effort. */

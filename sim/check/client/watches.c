@@ -725,7 +725,8 @@ bool check_is_proxy_of_watch(const struct check *check, const char *program)
 {
     for (uint32_t slot = 0; check->clients && slot < check->clients->watches.count; slot++) {
         const struct seen_watch *watch = &check->clients->watches.at[slot];
-        if (!watch->is_closed && check_passes_through(check->clients, watch->client, watch->member, program)) {
+        if (!watch->is_closed &&
+            check_passes_through(check->clients, watch->client, watch->member, program)) {
             return true;
         }
     }
@@ -740,7 +741,8 @@ void check_proxy_ended(struct check *check, uint64_t now, const char *program)
     }
     for (uint32_t slot = 0; check->clients && slot < check->clients->watches.count; slot++) {
         struct seen_watch *watch = &check->clients->watches.at[slot];
-        if (watch->disconnected_ns == 0 && check_passes_through(check->clients, watch->client, watch->member, program)) {
+        if (watch->disconnected_ns == 0 &&
+            check_passes_through(check->clients, watch->client, watch->member, program)) {
             watch->disconnected_ns = now;
         }
     }

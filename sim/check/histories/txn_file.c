@@ -165,8 +165,8 @@ static int check_model(const struct check_txn_request *request, const struct mod
         result.key_count -= import.steps.has_placeholder && result.key_count > 0;
         if (result.verdict == CHECK_TXN_HELD && options.level && options.level->checked_as) {
             result.verdict = CHECK_TXN_NOT_JUDGED;
-            (void)snprintf(result.why, sizeof result.why, "%s has further rules, which Faultline does not check",
-                           options.level->name);
+            (void)snprintf(result.why, sizeof result.why,
+                           "%s has further rules, which Faultline does not check", options.level->name);
         }
         status = report(&(struct check_txn_show){.request = &request->common,
                                                  .level = options.level,

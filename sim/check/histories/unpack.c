@@ -69,7 +69,8 @@ static bool read_plain(struct source *source)
         if (!is_within_limit(source->text, (uint64_t)status.st_size)) {
             return false;
         }
-        base_buffer_grow(&source->decoded, (size_t)status.st_size + 1); /* Growing would copy it several times. */
+        base_buffer_grow(&source->decoded,
+                         (size_t)status.st_size + 1); /* Growing would copy it several times. */
     }
     for (; source->size > 0; (void)read_piece(source)) {
         if (!add_piece(source, source->piece, source->size)) {
@@ -155,8 +156,7 @@ static bool is_text(struct check_file_text *text)
                   {"PK\x03\x04", 4, "a zip archive"}};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (text->size >= others[i].size && memcmp(text->bytes, others[i].magic, others[i].size) == 0) {
-            return refuse(text, others[i].found,
-                          SIM_TEXT_EXPECTED ", plain or compressed with gzip or zstd");
+            return refuse(text, others[i].found, SIM_TEXT_EXPECTED ", plain or compressed with gzip or zstd");
         }
     }
     const char *zero = text->size > 0 ? memchr(text->bytes, '\0', text->size) : NULL;

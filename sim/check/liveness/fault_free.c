@@ -27,7 +27,9 @@ void check_calm_reset(struct check_calm *calm)
     check_questions_reset(&calm->questions);
     check_questions_reset(&calm->overtaken);
     check_questions_reset(&calm->renewals);
-    *calm = (struct check_calm){.questions = calm->questions, .overtaken = calm->overtaken, .renewals = calm->renewals};
+    *calm = (struct check_calm){.questions = calm->questions,
+                                .overtaken = calm->overtaken,
+                                .renewals = calm->renewals};
 }
 
 bool check_calm_since(const struct check *check, uint64_t from_ns)

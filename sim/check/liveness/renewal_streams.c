@@ -8,12 +8,15 @@
  * member answered a renewal of the stream in that way. */
 #define LATEST_ANSWER UINT64_MAX
 #define LATEST_ERROR (UINT64_MAX - 1)
-#define LATEST_DELAYED (UINT64_MAX - 2) /* It had arrived before the fault-free period, or was queued too long. */
+#define LATEST_DELAYED                                                                                       \
+    (UINT64_MAX - 2) /* It had arrived before the fault-free period, or was queued too long. */
 
 static void note(struct check *check, uint64_t now, uint32_t member, uint32_t client, uint64_t id)
 {
-    check_questions_add(&check->calm.renewals,
-                        &(struct check_question){.member = member, .client = client, .id = id, .since_ns = now});
+    check_questions_add(&check->calm.renewals, &(struct check_question){.member = member,
+                                                                        .client = client,
+                                                                        .id = id,
+                                                                        .since_ns = now});
 }
 
 static const struct check_question *find(const struct check *check, const struct check_question *request,
@@ -35,7 +38,8 @@ void check_stream_request(struct check *check, uint64_t now, uint32_t member, ui
 static bool was_queued_too_long(const struct check *check, uint64_t now, const struct check_question *renewal,
                                 uint64_t ttl_ns)
 {
-    return check_stream_turn_ns(check, now, renewal) > renewal->since_ns && now - renewal->since_ns >= ttl_ns / 3;
+    return check_stream_turn_ns(check, now, renewal) > renewal->since_ns &&
+           now - renewal->since_ns >= ttl_ns / 3;
 }
 
 void check_stream_response(struct check *check, uint64_t now, uint32_t member, uint32_t client,
@@ -102,8 +106,8 @@ bool check_stream_was_blocked(const struct check *check, uint64_t now, uint32_t 
     const struct check_questions *renewals = &check->calm.renewals;
     for (uint32_t slot = 0; slot < renewals->count; slot++) {
         const struct check_question *row = &renewals->list[slot];
-        bool blocks = row->id < LATEST_DELAYED &&
-                      (!check_calm_is_prompt(check, row->since_ns) || was_queued_too_long(check, now, row, ttl_ns));
+        bool blocks = row->id < LATEST_DELAYED && (!check_calm_is_prompt(check, row->since_ns) ||
+                                                   was_queued_too_long(check, now, row, ttl_ns));
         bool has_blocked = row->id == LATEST_DELAYED && row->since_ns + ttl_ns >= held_ns;
         if (row->client == client && (blocks || has_blocked)) {
             return true;

@@ -8,8 +8,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
-#include "sim/check/models/inside.h"
 #include "sim/base/utf8.h"
+#include "sim/check/models/inside.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -9,8 +9,8 @@
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/finding/others.h"
 #include "sim/cmd/cmd.h"
-#include "sim/servers/debug/debug.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/servers/debug/debug.h"
 #include "sim/world/programs/application.h"
 
 #include <stdlib.h>

@@ -10,15 +10,15 @@
 #include "sim/campaign/workers/worker.h"
 #include "sim/check/rule_names.h"
 #include "sim/check/verdict.h"
+#include "sim/explain/shrink/identity.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/faults/fuzz.h"
 #include "sim/script/regression/demands.h"
 #include "sim/script/tape/events.h"
 #include "sim/script/tape/marks.h"
-#include "sim/explain/shrink/identity.h"
-#include "sim/world/target/target.h"
 #include "sim/world/faults/table.h"
 #include "sim/world/steps/steps.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <lauxlib.h>
@@ -274,8 +274,7 @@ static void count_run(const struct campaign_shrink_host *host)
 {
     host->shrink->run_count++;
     if (host->options->progress) {
-        host->options->progress(host->options->context, host->action_count,
-                                host->shrink->run_count);
+        host->options->progress(host->options->context, host->action_count, host->shrink->run_count);
     }
 }
 

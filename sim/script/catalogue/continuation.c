@@ -336,7 +336,8 @@ bool script_continuation_explains_error(const struct script_continuation *contin
     }
 
     script_reliance_failed(thread, SCRIPT_FAILED_ERROR);
-    bool needs_cluster = script_is_fuzzer(continuation->run) || script_reliance_has_any(continuation->reliance);
+    bool needs_cluster =
+        script_is_fuzzer(continuation->run) || script_reliance_has_any(continuation->reliance);
     bool is_explained = has_relied(continuation, 0) || (needs_cluster && find_harm(continuation, NULL));
     script_reliance_forget_failure(continuation->reliance);
     return is_explained;

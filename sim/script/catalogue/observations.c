@@ -8,8 +8,8 @@
 #include "sim/check/deferred.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/state.h"
-#include "sim/world/trace/facts.h"
 #include "sim/world/options.h"
+#include "sim/world/trace/facts.h"
 
 #include <assert.h>
 #include <stdio.h>

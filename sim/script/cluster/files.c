@@ -199,7 +199,8 @@ static void push_file_names(lua_State *lua)
 {
     static const struct sim_cluster_files none;
     const struct sim_target *target = script_target(lua);
-    const struct sim_cluster_files *files = target->choices.cluster_files ? target->choices.cluster_files : &none;
+    const struct sim_cluster_files *files =
+        target->choices.cluster_files ? target->choices.cluster_files : &none;
     luaL_Buffer names;
     luaL_buffinit(lua, &names);
 

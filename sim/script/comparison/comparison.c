@@ -534,7 +534,8 @@ void script_run_compared(script_runner *run, const struct script_file *file, uin
     run(file, number, &own, worlds, out);
     own.seed = boot_end.seed;
 
-    struct inquiry inquiry = {.session = {target->choices.comparison, run, file, number, &own, .kept = json_array()},
+    struct inquiry inquiry = {.session = {target->choices.comparison, run, file, number, &own,
+                                          .kept = json_array()},
                               .out = out};
     bool has_observed = json_array_size(json_object_get(recording.answers, "observations")) > 0;
     bool has_passed = out->verdict == SCRIPT_HELD || (out->verdict == SCRIPT_VIOLATED && out->finding &&

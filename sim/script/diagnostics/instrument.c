@@ -55,8 +55,7 @@ static void watch_conjuncts(struct insertions *insertions, const struct script_n
     }
 
     if (!is_watched) {
-        (void)snprintf(text, sizeof text, " %.32s(%u, true) and ", SCRIPT_WATCHER,
-                       (unsigned)node->start);
+        (void)snprintf(text, sizeof text, " %.32s(%u, true) and ", SCRIPT_WATCHER, (unsigned)node->start);
         insert(insertions, node->start, false, text);
     }
 }

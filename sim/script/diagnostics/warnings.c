@@ -136,7 +136,8 @@ static int compare_names(const void *one, const void *other)
 
 static void doubt_scenarios(const struct script_file *file, struct script_lint *lint)
 {
-    const struct script_scenario **sorted = sim_allocate((file->count + 1) * sizeof(struct script_scenario *));
+    const struct script_scenario **sorted =
+        sim_allocate((file->count + 1) * sizeof(struct script_scenario *));
     for (uint32_t i = 0; i < file->count; i++) {
         sorted[i] = &file->scenarios[i];
     }

@@ -91,7 +91,8 @@ static int count_refusal(lua_State *lua)
 {
     struct sim_world *world = world_of(lua);
     for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
-        if (!script_is_fuzzer(script_state_of(lua)->run) && strcmp(sim_fault_kind_name(kind), lua_tostring(lua, 1)) == 0) {
+        if (!script_is_fuzzer(script_state_of(lua)->run) &&
+            strcmp(sim_fault_kind_name(kind), lua_tostring(lua, 1)) == 0) {
             sim_count_miss(world, kind);
         }
     }

@@ -15,11 +15,11 @@
 #include "sim/script/strict/settings.h"
 #include "sim/script/tape/taping.h"
 #include "sim/script/text.h"
-#include "sim/world/target/hooks.h"
 #include "sim/world/client/load.h"
 #include "sim/world/ending/ending.h"
 #include "sim/world/ending/recovery/recovery.h"
 #include "sim/world/steps/steps.h"
+#include "sim/world/target/hooks.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -18,9 +18,9 @@
 #include "sim/script/run/tasks.h"
 #include "sim/script/run/waiting.h"
 #include "sim/script/unconfirmed.h"
+#include "sim/world/activity/activity.h"
 #include "sim/world/client/load.h"
 #include "sim/world/target/target.h"
-#include "sim/world/activity/activity.h"
 
 #include <assert.h>
 #include <math.h>
@@ -54,8 +54,7 @@ static void check_bounds(const struct script_run *run)
 
         double value =
             is_endless ? (double)INFINITY : script_bound_value(row, run->metrics, run->metric_count);
-        if (!script_bound_binds(scenario, row) ||
-            !script_bound_is_broken(row, value) ||
+        if (!script_bound_binds(scenario, row) || !script_bound_is_broken(row, value) ||
             !script_point_fits(scenario, run->options->point, row->where, row->where_count)) {
             continue;
         }

@@ -7,8 +7,8 @@
 #include "sim/check/finding/finding.h"
 #include "sim/check/signature.h"
 #include "sim/script/state.h"
-#include "sim/world/target/target.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/target/target.h"
 
 #include <stdio.h>
 

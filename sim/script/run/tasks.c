@@ -313,7 +313,8 @@ int script_wait_lock(lua_State *lua, const char *what, sim_machine_number client
     script_lock_used(lua, name, lease);
     script_line_log_queue_lock(script_state_of(lua)->run->lines, lease);
     wait->machine = client;
-    wait->lock = sim_client_lock(script_state_of(lua)->run->world, client, name, lease, within_ns, on_locked, wait);
+    wait->lock =
+        sim_client_lock(script_state_of(lua)->run->world, client, name, lease, within_ns, on_locked, wait);
     script_state_of(lua)->has_waited = true;
     return lua_yieldk(lua, 0, (lua_KContext)wait, then);
 }

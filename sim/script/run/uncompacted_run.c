@@ -22,7 +22,8 @@ static bool wants_note(const struct script_file *file, uint32_t number,
     const struct check_subject subject = {scenario->name, scenario->file, target->name};
     bool is_varied = options->tape || options->variation || options->trial || options->prompt;
     bool is_rerun = options->sink && !target->is_single_run; /* The campaign has the note already. */
-    return !is_varied && !is_rerun && !check_known_accepts(target->choices.checks.known, out->finding, &subject);
+    return !is_varied && !is_rerun &&
+           !check_known_accepts(target->choices.checks.known, out->finding, &subject);
 }
 
 void script_run_uncompacted(script_runner *run, const struct script_file *file, uint32_t number,

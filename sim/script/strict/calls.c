@@ -26,7 +26,8 @@ const struct script_node *script_called_function(const struct script_node *call)
     if (callee->kind == SCRIPT_NODE_FUNCTION) {
         return callee;
     }
-    for (const struct script_node *use = callee->symbol ? callee->symbol->uses : NULL; use; use = use->next_use) {
+    for (const struct script_node *use = callee->symbol ? callee->symbol->uses : NULL; use;
+         use = use->next_use) {
         if (use->parent->kind == SCRIPT_NODE_DEFINE) {
             return use->next;
         }

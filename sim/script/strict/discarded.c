@@ -60,8 +60,8 @@ static bool discards_condition(const struct script_node *call)
 static void lint_function(struct script_lint *lint, const struct script_node *function)
 {
     const struct script_node *name = script_node_receiver(function);
-    if (!script_node_has_kind(name, SCRIPT_NODE_NAME) || name->symbol->is_global || name->token.data[0] == '_' ||
-        lint->source != lint->sources->items) {
+    if (!script_node_has_kind(name, SCRIPT_NODE_NAME) || name->symbol->is_global ||
+        name->token.data[0] == '_' || lint->source != lint->sources->items) {
         return;
     }
     for (const struct script_node *use = name->symbol->uses->next_use; use; use = use->next_use) {
@@ -73,10 +73,11 @@ static void lint_function(struct script_lint *lint, const struct script_node *fu
     for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
         struct script_assertion_call call;
         if (script_assertion_call_read(node, &call)) {
-            script_lint_report(lint, lint->source->path, name->line,
-                               "nothing calls the function \"%.*s\", so its assertion never runs; call it, or "
-                               "delete it",
-                               (int)name->token.size, (const char *)name->token.data);
+            script_lint_report(
+                lint, lint->source->path, name->line,
+                "nothing calls the function \"%.*s\", so its assertion never runs; call it, or "
+                "delete it",
+                (int)name->token.size, (const char *)name->token.data);
             return;
         }
     }

@@ -391,8 +391,8 @@ void script_evaluated_count(const struct script_run *run)
         return;
     }
     char subject[2 * LINES_TEXT_MAX];
-    (void)snprintf(subject, sizeof subject, "line%s%s%s", summary.line_count > 1 ? "s" : "", summary.lines + 1,
-                   summary.line_count > LINES_NAMED_MAX ? ", …" : "");
+    (void)snprintf(subject, sizeof subject, "line%s%s%s", summary.line_count > 1 ? "s" : "",
+                   summary.lines + 1, summary.line_count > LINES_NAMED_MAX ? ", …" : "");
     script_input_count(run, CHECK_EVIDENCE_USED_ASSERTIONS, subject,
                        summary.has_any_run || are_assertions_idle(run));
 }

@@ -78,8 +78,8 @@ bool script_function_may_inject(lua_State *lua, int index)
 /* What decides whether a run reaches a call. Of several conditions, the later value counts. */
 enum guard {
     GUARD_NONE,
-    GUARD_STATE,   /* Whether a value exists, such as a leader. */
-    GUARD_SEED,    /* A comparison or a draw, which may differ from seed to seed. */
+    GUARD_STATE, /* Whether a value exists, such as a leader. */
+    GUARD_SEED,  /* A comparison or a draw, which may differ from seed to seed. */
     GUARD_SETTING, /* A parameter, the target or a grid point, by which the user has chosen a run without the fault. */
 };
 
@@ -96,7 +96,8 @@ static bool is_setting(const struct script_node *name, const struct script_node 
 }
 
 /* `steps` bounds the work, since locals can refer to one another many times. */
-static enum guard guard_in(const struct script_node *condition, const struct script_node *function, unsigned *steps)
+static enum guard guard_in(const struct script_node *condition, const struct script_node *function,
+                           unsigned *steps)
 {
     enum { STEPS_MAX = 200 };
     enum guard guard = GUARD_STATE;
@@ -160,8 +161,8 @@ static enum guard guard_of_returns(const struct script_node *block, const struct
                                    const struct script_node *function)
 {
     enum guard guard = GUARD_NONE;
-    for (const struct script_node *earlier = block->first; earlier != call && !script_node_contains(earlier, call);
-         earlier = earlier->next) {
+    for (const struct script_node *earlier = block->first;
+         earlier != call && !script_node_contains(earlier, call); earlier = earlier->next) {
         if (earlier->kind == SCRIPT_NODE_IF && has_return(earlier)) {
             enum guard own = guard_of_statement(earlier, function);
             guard = own > guard ? own : guard;
@@ -210,7 +211,8 @@ void script_fault_calls_count(const struct script_run *run)
         char line[16];
         (void)snprintf(line, sizeof line, "%u", (unsigned)node->line);
         script_input_count(run,
-                           guard == GUARD_STATE ? CHECK_EVIDENCE_USED_FAULT_CALL : CHECK_EVIDENCE_USED_DRAWN_FAULT_CALL,
+                           guard == GUARD_STATE ? CHECK_EVIDENCE_USED_FAULT_CALL
+                                                : CHECK_EVIDENCE_USED_DRAWN_FAULT_CALL,
                            line, sim_fault_total(run->world) > 0);
         return;
     }

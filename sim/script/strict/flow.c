@@ -43,8 +43,8 @@ static void follow_variable(struct flow *flow, const struct script_node *target,
 }
 
 /* The last value of a list may fill several targets. */
-static void follow_targets(struct flow *flow, const struct script_node *value, const struct script_node *targets,
-                           bool is_count)
+static void follow_targets(struct flow *flow, const struct script_node *value,
+                           const struct script_node *targets, bool is_count)
 {
     const struct script_node *target = targets->first;
     for (const struct script_node *earlier = value->parent->first; target && earlier != value;
@@ -118,7 +118,8 @@ static void follow(struct flow *flow, const struct script_node *value, bool is_c
 {
     for (; value->parent->kind < SCRIPT_NODE_LIST; value = value->parent) {
         const struct script_node *user = value->parent;
-        bool has_constant = script_node_is_comparison(user) && (is_constant(user->first) || is_constant(user->first->next));
+        bool has_constant =
+            script_node_is_comparison(user) && (is_constant(user->first) || is_constant(user->first->next));
         if (is_count && script_node_is_comparison(user) && !has_constant) {
             return;
         }

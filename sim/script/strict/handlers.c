@@ -109,7 +109,8 @@ static const struct script_node *find_function(struct script_place place, uint32
     static const char *const on[] = {"on", NULL};
     const struct script_node *root = place.source->tree ? place.source->tree->root : NULL;
     const struct script_node *first = NULL;
-    for (const struct script_node *node = root; node; node = script_node_after_on_line(node, root, place.line)) {
+    for (const struct script_node *node = root; node;
+         node = script_node_after_on_line(node, root, place.line)) {
         if (node->kind != SCRIPT_NODE_FUNCTION || node->first->line != place.line ||
             node->last_line != last_line) {
             continue;

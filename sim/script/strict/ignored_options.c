@@ -124,7 +124,9 @@ static void count_passed(const struct script_run *run, const char *name, uint64_
 
     char value[17];
     (void)snprintf(value, sizeof value, "%016" PRIx64, setting);
-    script_evidence_add(run, (struct check_evidence){.kind = CHECK_EVIDENCE_USED_PASSED_OPTION, .subject = name, .detail = value});
+    script_evidence_add(run, (struct check_evidence){.kind = CHECK_EVIDENCE_USED_PASSED_OPTION,
+                                                     .subject = name,
+                                                     .detail = value});
 }
 
 void script_ignored_options_count(const struct script_run *run)

@@ -282,7 +282,8 @@ static void lint_range(struct script_lint *lint, const struct script_node *loop)
 {
     const struct script_node *first = loop->first->next->first;
     const struct script_node *last = first->next;
-    bool has_plain_bounds = first->kind == SCRIPT_NODE_NUMBER && last->kind == SCRIPT_NODE_NUMBER && !last->next;
+    bool has_plain_bounds =
+        first->kind == SCRIPT_NODE_NUMBER && last->kind == SCRIPT_NODE_NUMBER && !last->next;
     if (has_plain_bounds && script_lint_number(first) > script_lint_number(last)) {
         script_lint_report(lint, lint->source->path, loop->line,
                            "the loop never runs, since it counts upwards; add the step -1");

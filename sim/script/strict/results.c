@@ -105,7 +105,8 @@ static enum script_result_use find_use(lua_State *lua, const char *method, bool 
     enum script_result_use of_method = SCRIPT_RESULT_IGNORED;
     enum script_result_use of_others = SCRIPT_RESULT_IGNORED;
     bool names_method = false;
-    for (const struct script_node *node = root; node; node = script_node_after_on_line(node, root, place.line)) {
+    for (const struct script_node *node = root; node;
+         node = script_node_after_on_line(node, root, place.line)) {
         if (!script_node_is_call(node) || place.line < node->line ||
             place.line > script_node_arguments(node)->line) {
             continue;

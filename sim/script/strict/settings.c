@@ -162,7 +162,8 @@ static void doubt_timeouts(const struct script_run *run)
     if (script_timeouts_are_users(run->state) && script_timeouts_are_refused(&options->cluster) &&
         sim_target_can(options->target, SIM_CAN_MODEL)) {
         script_warn_at(
-            &(struct script_place){&run->state->sources->items[options->target->choices.description ? 1 : 0], 1},
+            &(struct script_place){&run->state->sources->items[options->target->choices.description ? 1 : 0],
+                                   1},
             "etcd would refuse to start: its election timeout must be at least five heartbeats, and at most "
             "50 s");
     }

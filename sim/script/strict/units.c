@@ -93,7 +93,8 @@ static bool has_bare_period(const struct script_node *key, double seconds)
     static const char *const grants[] = {"grant", NULL};
     const struct script_node *function = script_node_function(key);
     for (const struct script_node *node = function; node; node = script_node_after(node, function)) {
-        double period = script_calls_method(node, grants) ? bare_seconds(script_node_arguments(node)->first) : 0;
+        double period =
+            script_calls_method(node, grants) ? bare_seconds(script_node_arguments(node)->first) : 0;
         if (period <= seconds && seconds <= 2 * period) {
             return true;
         }

@@ -58,9 +58,9 @@ json_t *cluster_evidence_add_fact(json_t *evidence, const char *key, json_t *val
 void cluster_evidence_add_problem(json_t *evidence, bool is_bootstrap, const char *text,
                                   enum cluster_topic topic)
 {
-    static const char *const topics[CLUSTER_TOPIC_COUNT] = {"member", "setting", "address",    "certificate",
-                                                            "damage", "quota",   "corruption", "split",
-                                                            "hazard"};
+    static const char *const topics[CLUSTER_TOPIC_COUNT] = {"member",      "setting", "address",
+                                                            "certificate", "damage",  "quota",
+                                                            "corruption",  "split",   "hazard"};
     cluster_evidence_append(evidence, "problems",
                             json_pack("{s:o, s:s, s:b}", "text", printable(text), "topic", topics[topic],
                                       "is_bootstrap", is_bootstrap));
@@ -101,7 +101,8 @@ static void add_timeout(json_t *evidence, const struct etcd_file *file, const ch
 /* Without a list or discovery, etcd founds a cluster of one. A file without a name and a listener may be an excerpt. */
 static bool founds_lone_member(const struct etcd_file *file)
 {
-    static const char *const of_peers[] = {"initial-cluster", "discovery", "discovery-srv", "discovery-token"};
+    static const char *const of_peers[] = {"initial-cluster", "discovery", "discovery-srv",
+                                           "discovery-token"};
     for (size_t i = 0; i < sizeof of_peers / sizeof of_peers[0]; i++) {
         if (etcd_file_find(file, of_peers[i])->value[0] != '\0') {
             return false;
@@ -194,9 +195,10 @@ static void add_hazards(json_t *evidence, const struct etcd_file *file, const ch
 static void note_absent_file(json_t *evidence, const struct etcd_file *file, const char *name)
 {
     if (file->absent_file_line > 0) {
-        cluster_evidence_add_line(evidence, "notes",
-                                  "warning: %s:%u: this EnvironmentFile was not read; if the host has it, copy it beside the unit",
-                                  name, file->absent_file_line);
+        cluster_evidence_add_line(
+            evidence, "notes",
+            "warning: %s:%u: this EnvironmentFile was not read; if the host has it, copy it beside the unit",
+            name, file->absent_file_line);
     }
 }
 

@@ -183,7 +183,8 @@ static bool has_other_host(const struct cluster_urls *list)
 {
     bool is_found = false;
     for (uint32_t i = 0; i < list->count; i++) {
-        is_found |= !cluster_host_is_loopback(list->items[i].host) && !cluster_host_is_wildcard(list->items[i].host);
+        is_found |=
+            !cluster_host_is_loopback(list->items[i].host) && !cluster_host_is_wildcard(list->items[i].host);
     }
     return is_found;
 }
@@ -289,10 +290,12 @@ static bool check_values(struct etcd_file *file, struct cluster_urls *scratch)
 /* etcd skips a variable or a key of YAML that it does not know, but not a flag. */
 static bool check_flags(struct etcd_file *file)
 {
-    for (const struct etcd_setting *setting = file->settings; setting < file->settings + file->count; setting++) {
+    for (const struct etcd_setting *setting = file->settings; setting < file->settings + file->count;
+         setting++) {
         bool is_flag = (setting->is_flag || setting->has_separate_value) && !setting->is_optional;
         if (is_flag && etcd_meaning_of(setting->name) == ETCD_UNKNOWN) {
-            return etcd_file_fail(file, setting->line, "etcd exits, since no version from 3.4 to 3.7 has the flag --%s",
+            return etcd_file_fail(file, setting->line,
+                                  "etcd exits, since no version from 3.4 to 3.7 has the flag --%s",
                                   setting->name);
         }
     }
@@ -352,8 +355,9 @@ void cluster_founders_add(struct etcd_founders *founders, struct etcd_file *file
     struct cluster_urls *scratch = sim_allocate(sizeof *scratch);
     const char *obstacle =
         file->distribution ? "leaves names and addresses to its distribution" : read_founder(file, founder);
-    bool is_plausible = file->distribution || ((founders->has_binary || check_flags(file)) && check_values(file, scratch) &&
-                                               check_advertised(file, scratch));
+    bool is_plausible =
+        file->distribution || ((founders->has_binary || check_flags(file)) && check_values(file, scratch) &&
+                               check_advertised(file, scratch));
     if (!is_plausible || (binary && !etcd_config_try(binary, file))) {
         (void)snprintf(founder->refusal, sizeof founder->refusal, "%.200s:%u: %s.", name,
                        file->error_line > 0 ? file->error_line : 1, file->error);

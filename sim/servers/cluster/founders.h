@@ -46,7 +46,7 @@ struct etcd_founders {
     uint32_t count;
     uint32_t refused_count;         /* Of the files with which etcd does not start. */
     enum cluster_founding founding; /* Set before the first file is added. */
-    bool has_binary; /* Then etcd itself says which flags it knows. */
+    bool has_binary;                /* Then etcd itself says which flags it knows. */
     char unchecked[300];            /* Why some file was left out, or "". */
 };
 

@@ -12,7 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <time.h>
 
 enum { YEARLESS = 2000 /* A leap year. */ };
 

@@ -73,8 +73,8 @@ struct cluster_logs {
     double election_s;    /* Likewise. */
     int64_t horizon_us;   /* Events up to this time were dropped; 0 if none were. */
     bool has_history;     /* Some line shows that the cluster has had a leader. */
-    bool shows_alarms;  /* An alarm in force would show, or a write has succeeded. */
-    uint64_t compacted; /* The revision of the compaction that was read last. */
+    bool shows_alarms;    /* An alarm in force would show, or a write has succeeded. */
+    uint64_t compacted;   /* The revision of the compaction that was read last. */
     struct cluster_log_writers *writers;
 };
 

@@ -4,9 +4,9 @@
 
 #include "core/base/crc32c.h"
 #include "core/base/sha1.h"
-#include "sim/world/disk/posix.h"
 #include "sim/servers/etcd/protobuf.h"
 #include "sim/servers/etcd/wal_file.h"
+#include "sim/world/disk/posix.h"
 
 #include <inttypes.h>
 #include <jansson.h>

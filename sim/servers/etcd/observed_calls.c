@@ -16,9 +16,9 @@
 #include "sim/servers/etcd/codec.h"
 #include "sim/servers/etcd/protobuf.h"
 #include "sim/servers/server/protocols/grpc.h"
-#include "sim/world/trace/listener.h"
 #include "sim/world/activity/activity.h"
 #include "sim/world/ending/evidence/served.h"
+#include "sim/world/trace/listener.h"
 
 #include <inttypes.h>
 #include <stdio.h>

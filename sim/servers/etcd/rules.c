@@ -2,9 +2,9 @@
 #include "sim/servers/etcd/rules.h"
 
 #include "core/base/hash.h"
-#include "sim/world/disk/posix.h"
 #include "sim/servers/etcd/protobuf.h"
 #include "sim/servers/server/members/members.h"
+#include "sim/world/disk/posix.h"
 
 #include <jansson.h>
 #include <stdlib.h>

@@ -7,10 +7,10 @@
 #include "sim/servers/etcd/rules.h"
 
 #include "sim/base/affixes.h"
-#include "sim/world/disk/posix.h"
 #include "sim/servers/etcd/protobuf.h"
 #include "sim/servers/etcd/wal_file.h"
 #include "sim/servers/server/syncs/syncs.h"
+#include "sim/world/disk/posix.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -104,12 +104,14 @@ static void deliver(void *context, const struct wire_message *message)
     } else if (message->kind == WIRE_WELCOME) {
         uint16_t port = connection->client->machine->as_client.ports[connection->member->number - 1];
         struct sim_machine *host = destination(connection->client, connection->member);
-        const struct server_other *proxy = port != 0 ? server_other_listening(server_node_of(host), port) : NULL;
+        const struct server_other *proxy =
+            port != 0 ? server_other_listening(server_node_of(host), port) : NULL;
         if (proxy && proxy->node->has_namespace_proxy) {
-            sim_world_halt(world, SIM_HALT_USAGE,
-                           "c:client: the proxy on %s has a --namespace, which changes the keys, so the checkers cannot "
-                           "compare its replies; use such a proxy only from applications",
-                           host->name);
+            sim_world_halt(
+                world, SIM_HALT_USAGE,
+                "c:client: the proxy on %s has a --namespace, which changes the keys, so the checkers cannot "
+                "compare its replies; use such a proxy only from applications",
+                host->name);
         } else if (proxy) {
             check_client_proxy(world->check, client, connection->member->number,
                                (struct check_proxy_place){host->name, proxy->name, port});

@@ -5,8 +5,8 @@
 
 #include "sim/servers/linux/linux.h"
 #include "sim/servers/server/machine/arguments.h"
-#include "sim/world/target/target.h"
 #include "sim/world/programs/exit_messages.h"
+#include "sim/world/target/target.h"
 
 struct base_arena;
 struct linux_file_event;

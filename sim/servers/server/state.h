@@ -128,7 +128,7 @@ struct server_node {
     uint32_t outside_change_count; /* Wipes, and changes of a member's files by the scenario's programs. */
     bool has_sdk;                  /* The SDK's outputs are installed. */
     bool has_programs;             /* The applications' programs are mounted. */
-    bool has_namespace_proxy; /* etcd's gRPC proxy has run here with --namespace. */
+    bool has_namespace_proxy;      /* etcd's gRPC proxy has run here with --namespace. */
 
     struct server_container *container; /* NULL unless it is both a member and a service. */
 

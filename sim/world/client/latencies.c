@@ -73,8 +73,8 @@ static uint64_t usual_pace_ns(const struct sim_latency_histogram *successes)
 }
 
 /* One stall holds back requests with the latencies stall - pace, stall - 2 * pace, and so on down to the pace. */
-static void visit_stalls(uint64_t stall_ns, uint64_t stall_count, uint64_t pace_ns, sim_latency_visitor *visit,
-                         void *context)
+static void visit_stalls(uint64_t stall_ns, uint64_t stall_count, uint64_t pace_ns,
+                         sim_latency_visitor *visit, void *context)
 {
     uint64_t latency_ns = stall_ns - pace_ns;
     while (latency_ns >= pace_ns) {
@@ -89,7 +89,8 @@ static void visit_stalls(uint64_t stall_ns, uint64_t stall_count, uint64_t pace_
     }
 }
 
-void sim_latencies_visit_unsent(const struct sim_latencies *latencies, sim_latency_visitor *visit, void *context)
+void sim_latencies_visit_unsent(const struct sim_latencies *latencies, sim_latency_visitor *visit,
+                                void *context)
 {
     uint64_t pace_ns = usual_pace_ns(&latencies->successes);
     if (!latencies->counts_unsent || pace_ns == 0) {

@@ -36,6 +36,7 @@ uint64_t sim_latencies_quantile(const struct sim_latencies *latencies, uint32_t 
 
 typedef void sim_latency_visitor(void *context, uint64_t latency_ns, uint64_t count);
 /* Visits the requests that stalls have kept from being sent. */
-void sim_latencies_visit_unsent(const struct sim_latencies *latencies, sim_latency_visitor *visit, void *context);
+void sim_latencies_visit_unsent(const struct sim_latencies *latencies, sim_latency_visitor *visit,
+                                void *context);
 
 #endif

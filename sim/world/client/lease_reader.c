@@ -3,10 +3,10 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/quorums.h"
-#include "sim/world/target/hooks.h"
 #include "sim/world/client/capacity.h"
 #include "sim/world/faults/disturbance.h"
 #include "sim/world/inside.h"
+#include "sim/world/target/hooks.h"
 
 #include <assert.h>
 #include <stdlib.h>

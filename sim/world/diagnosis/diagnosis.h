@@ -7,8 +7,8 @@
 #define SIM_WORLD_DIAGNOSIS_DIAGNOSIS_H
 
 #include "core/wire/wire.h"
-#include "sim/world/trace/record.h"
 #include "sim/world/diagnosis/reason.h"
+#include "sim/world/trace/record.h"
 
 struct check_finding;
 struct diagnosis;

@@ -295,7 +295,8 @@ static void explain_hazard(struct diagnosis_inquiry *inquiry)
 {
     const char *hazard = sim_world_options(inquiry->journal->world)->target->hazard;
     if (hazard) {
-        (void)diagnosis_add(inquiry, 0, (struct diagnosis_reason){.kind = DIAGNOSIS_SETTING, .number = DIAGNOSIS_HAZARD},
+        (void)diagnosis_add(inquiry, 0,
+                            (struct diagnosis_reason){.kind = DIAGNOSIS_SETTING, .number = DIAGNOSIS_HAZARD},
                             hazard);
     }
 }

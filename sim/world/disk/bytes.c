@@ -39,8 +39,7 @@ void sim_disk_bytes_hold(struct sim_disk *disk, struct disk_inode *inode, uint64
     if (count <= inode->piece_count) {
         return;
     }
-    inode->pieces =
-        sim_grow(inode->pieces, &inode->piece_capacity, (uint32_t)count, sizeof inode->pieces[0]);
+    inode->pieces = sim_grow(inode->pieces, &inode->piece_capacity, (uint32_t)count, sizeof inode->pieces[0]);
     while (inode->piece_count < count) {
         inode->pieces[inode->piece_count++] = inode->is_sparse ? NULL : take(disk);
     }

@@ -60,8 +60,7 @@ void sim_disk_space_set(struct sim_disk *disk, struct disk_inode *inode, uint64_
     if (!is_used && end < whole.end) {
         parts[count++] = (struct disk_extent){end, whole.end};
     }
-    inode->extents =
-        sim_grow(inode->extents, &inode->extent_capacity, inode->extent_count + 1, sizeof whole);
+    inode->extents = sim_grow(inode->extents, &inode->extent_capacity, inode->extent_count + 1, sizeof whole);
     memmove(inode->extents + first + count, inode->extents + last,
             (inode->extent_count - last) * sizeof whole);
     memcpy(inode->extents + first, parts, count * sizeof whole);

@@ -7,11 +7,11 @@
 
 #include "sim/base/memory.h"
 #include "sim/world/disk/bandwidth.h"
-#include "sim/world/trace/call_text.h"
-#include "sim/world/trace/listener.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/inside.h"
 #include "sim/world/network/retransmission.h"
+#include "sim/world/trace/call_text.h"
+#include "sim/world/trace/listener.h"
 
 #include <assert.h>
 #include <inttypes.h>

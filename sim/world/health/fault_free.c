@@ -85,7 +85,8 @@ static bool is_member_healthy(const struct sim_machine *machine, struct delays *
     delays->cpu_queue_ns = greater(delays->cpu_queue_ns, cpu_queue_ns(machine));
     /* A member whose announcement was lost repeats it only after a request's timeout, as etcd does. `progress` finds
      * one that never serves. */
-    return member_is_published(machine->as_member.member) && !sim_reach_holds_back(machine) && sim_reach_is_undisturbed(machine);
+    return member_is_published(machine->as_member.member) && !sim_reach_holds_back(machine) &&
+           sim_reach_is_undisturbed(machine);
 }
 
 /* The leader whose configuration has exactly as many members as are running, or NULL. */

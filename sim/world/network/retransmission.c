@@ -35,7 +35,7 @@
 
 enum {
     HEADER_BYTES = 52, /* IPv4, and TCP with timestamps. */
-    ARP_HELLOS = 3,    /* Linux gives up on a machine that answers no ARP request after 3 s, at the third SYN. */
+    ARP_HELLOS = 3, /* Linux gives up on a machine that answers no ARP request after 3 s, at the third SYN. */
 };
 
 /* etcd 3.5 has no read timeout, so TCP keepalive ends a silent connection, after nine probes. */
@@ -300,7 +300,8 @@ static void abandon(struct sim_world *world, struct sim_stall *stall)
 {
     bool is_clients = !are_peers(stall->sender, stall->receiver);
     if (is_clients && sim_stream_cuts(client_link(stall), stall->connection)) {
-        --*sim_stream_cuts(client_link(stall), stall->connection); /* sim_stream_arrive turns its next frame into a reset. */
+        --*sim_stream_cuts(client_link(stall),
+                           stall->connection); /* sim_stream_arrive turns its next frame into a reset. */
     }
     disturb(stall);
     stall_free(world, stall);
@@ -625,7 +626,8 @@ void sim_retransmission_arrive(struct sim_world *world, struct sim_frame *frame)
     assert(!frame->is_packet);
     struct sim_machine *sender = world->machines[frame->from];
     struct sim_machine *receiver = world->machines[frame->to];
-    if (sim_retransmission_is_on(world) && sim_is_lease_call(frame) && !sim_lease_call_connect(world, frame)) {
+    if (sim_retransmission_is_on(world) && sim_is_lease_call(frame) &&
+        !sim_lease_call_connect(world, frame)) {
         return;
     }
     if (frame->attempts > 0) { /* It has crossed the link before, and was set aside. */

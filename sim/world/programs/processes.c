@@ -254,8 +254,8 @@ const char *sim_connections_reset(struct sim_world *world, sim_machine_number nu
         sim_count_miss(world, SIM_KIND_RESET);
 
         /* The fuzzer of applications resets machines without knowing whether they use TCP. */
-        bool may_be_idle =
-            sim_intends(world, SIM_INTENT_IDLE_FAULT) || (world->target->choices.faults && world->apps.count > 0);
+        bool may_be_idle = sim_intends(world, SIM_INTENT_IDLE_FAULT) ||
+                           (world->target->choices.faults && world->apps.count > 0);
         if (!may_be_idle) {
             const char *note = check_evidence_row(CHECK_EVIDENCE_SKIPPED_RESET)->sentence;
             check_skipped(world->check, CHECK_EVIDENCE_SKIPPED_RESET, "", "");

@@ -58,7 +58,7 @@ struct sim_hooks {
      * target, since some servers write by themselves, and some announce a commit only with the next entry. */
     void (*mark_commits)(struct sim_world *world);
     struct sim_commit_lag (*commit_lag)(struct sim_world *world, sim_machine_number member);
-    bool has_own_copies;         /* The driver has get_own. */
+    bool has_own_copies; /* The driver has get_own. */
     /* Returns whether the roles are in doubt until a search for the leader ends. */
     bool (*search_leader)(struct sim_world *world, enum sim_leader_search request);
     /* A member's refusal ends each request of this client. */

@@ -67,8 +67,8 @@ struct sim_choices {
     const char *description;                       /* The Lua file among those of --cluster, or NULL. */
     const struct sim_cluster_files *cluster_files; /* NULL without --cluster. */
     const struct script_comparison *comparison;    /* NULL without --base-binary. */
-    bool is_fuzzing;                               /* A campaign in which no fault takes effect is not judged. */
-    bool is_strict;                                /* --strict */
+    bool is_fuzzing; /* A campaign in which no fault takes effect is not judged. */
+    bool is_strict;  /* --strict */
 };
 
 /* Entries marked "optional" may be NULL. */
@@ -81,7 +81,7 @@ struct sim_target {
     uint32_t observations;          /* enum check_observation */
     uint64_t guarantees;            /* The checkers whose properties it claims; 0 is all. */
     struct sim_choices choices;
-    uint32_t default_members;       /* These replace the defaults of cluster options, unless they are 0. */
+    uint32_t default_members; /* These replace the defaults of cluster options, unless they are 0. */
     uint64_t default_election_ns;
     const struct script_sources *driver_sources; /* Stored with the scenarios' own; may be NULL. */
     struct sim_preemption *preemption;           /* NULL unless it runs processes. */
@@ -172,7 +172,7 @@ struct sim_target {
     const char *cluster_defaults;
     const struct sim_hooks *hooks; /* NULL unless a Lua driver runs the server: see hooks.h. */
     bool is_single_run; /* No campaign follows, so the run itself checks the bounds on its metrics. */
-    const char *hazard;          /* NULL, or a sentence on a setting of that file that endangers the cluster. */
+    const char *hazard; /* NULL, or a sentence on a setting of that file that endangers the cluster. */
     uint32_t configured_members; /* How many the file of --server-config lists; 0 if none. */
     /* With SIM_CAN_NATIVE: waits for the real time of the next event, and may add earlier ones meanwhile. */
     void (*await_step)(struct sim_world *world);
@@ -180,7 +180,7 @@ struct sim_target {
     int (*stat_file)(struct sim_world *world, uint32_t machine, const char *path, uint64_t *size,
                      uint64_t *inode);
     const char *quorums; /* A driver's declaration, which is the default of that cluster option; or NULL. */
-    bool has_own_arguments;    /* The user's --server-args may override the options of its members. */
+    bool has_own_arguments; /* The user's --server-args may override the options of its members. */
 };
 
 static inline bool sim_target_can(const struct sim_target *target, enum sim_capability capability)

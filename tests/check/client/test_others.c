@@ -62,7 +62,8 @@ static void read_through_proxy(const char *key, bool is_forwarded)
     const struct wire_request read = {.kind = WIRE_KV,
                                       .op = {.key = base_bytes_of(key), .flags = KV_SERIALIZABLE}};
     uint32_t proxy = check_observed_client(box.check, "etcd");
-    check_client_proxy(box.check, CLIENT, 1, (struct check_proxy_place){.host = "m1", .program = "etcd", .port = 23790});
+    check_client_proxy(box.check, CLIENT, 1,
+                       (struct check_proxy_place){.host = "m1", .program = "etcd", .port = 23790});
     box.now += 60 * SECOND;
     uint64_t id = box_send(1, read);
     if (is_forwarded) {
@@ -124,7 +125,8 @@ Test(clients_others_checks, a_proxy_of_another_cluster_says_nothing_about_a_memb
     const struct wire_message answer = {
         .kind = WIRE_RESPONSE, .response = {.id = 1, .cluster_id = box.cluster_id + 1, .revision = 1}};
     answer_in_term(5);
-    check_client_proxy(box.check, CLIENT + 1, 1, (struct check_proxy_place){.host = "m1", .program = "etcd", .port = 23790});
+    check_client_proxy(box.check, CLIENT + 1, 1,
+                       (struct check_proxy_place){.host = "m1", .program = "etcd", .port = 23790});
     check_client_sent(box.check, ++box.now, CLIENT + 1, 1, 9, &question);
     check_client_received(box.check, ++box.now, CLIENT + 1, &answer);
     box_expect_silence();

@@ -5,10 +5,10 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/base/memory.h"
 #include "sim/base/random.h"
-#include "sim/check/histories/txn_import.h"
 #include "sim/base/utf8.h"
-#include "tests/harness/law_seed.h"
+#include "sim/check/histories/txn_import.h"
 #include "tests/check/models/store.h"
+#include "tests/harness/law_seed.h"
 
 #include <assert.h>
 #include <inttypes.h>

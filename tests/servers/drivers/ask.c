@@ -5,8 +5,9 @@
 
 int main(int argc, char **argv)
 {
-    struct sockaddr_in address = {
-        .sin_family = AF_INET, .sin_port = htons(7000), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    struct sockaddr_in address = {.sin_family = AF_INET,
+                                  .sin_port = htons(7000),
+                                  .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     int link = socket(AF_INET, SOCK_STREAM, 0);
     if (connect(link, (struct sockaddr *)&address, sizeof address) != 0) {
         perror("connect");

@@ -4,9 +4,9 @@
 #define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 #include "sim/campaign/campaign.h"
 #include "sim/check/signature.h"
+#include "sim/explain/shrink/shrink.h"
 #include "sim/servers/drivers/drivers.h"
 #include "sim/servers/server/server.h"
-#include "sim/explain/shrink/shrink.h"
 #include "sim/world/target/target.h"
 
 #include <signal.h>

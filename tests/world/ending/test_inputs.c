@@ -87,8 +87,8 @@ Test(ending_inputs, a_shard_reports_only_a_mistake_in_the_command)
     char error[SCRIPT_TEXT_MAX];
     struct script_file *file =
         script_open_text_for(&sim_target_builtin, "rig.lua",
-                         base_bytes_of("for i = 1, 3 do scenario('s' .. i) { run = function() end } end"),
-                         error);
+                             base_bytes_of("for i = 1, 3 do scenario('s' .. i) { run = function() end } end"),
+                             error);
     LAW_READS("", file ? "" : error);
 
     while (rig_next()) {

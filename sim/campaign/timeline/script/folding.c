@@ -3,9 +3,8 @@
  * series also shows its first item, unless that equals the last. A poll whose value changes only a few times has a group
  * for each value. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/memory.h"
 #include "sim/campaign/timeline/script/folding.h"
-
+#include "sim/base/memory.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
 
 #include "core/base/hash.h"
 #include "sim/check/generations.h"
-#include "sim/check/state.h"
 #include "sim/check/limits.h"
+#include "sim/check/state.h"
 
 #include <stdarg.h>
 #include <stdio.h>

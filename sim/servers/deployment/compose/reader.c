@@ -2,8 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/deployment/compose/inside.h"
 
-#include "sim/base/text_file.h"
 #include "sim/base/file_guard.h"
+#include "sim/base/text_file.h"
 
 #include <errno.h>
 #include <fcntl.h>

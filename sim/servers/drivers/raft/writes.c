@@ -197,8 +197,8 @@ static void enter_search(struct driver_writes *writes, struct driver_write *writ
 static struct base_bytes operands_of(const struct driver_write *write)
 {
     static_assert(offsetof(struct driver_write, value_hash) ==
-                       offsetof(struct driver_write, key_hash) + sizeof(uint64_t),
-                   "the two hashes form one key");
+                      offsetof(struct driver_write, key_hash) + sizeof(uint64_t),
+                  "the two hashes form one key");
     return (struct base_bytes){(const uint8_t *)write + offsetof(struct driver_write, key_hash),
                                2 * sizeof(uint64_t)};
 }

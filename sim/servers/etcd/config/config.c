@@ -142,7 +142,8 @@ static void decide_all(struct etcd_config *config, const struct server_binary *b
         const char *flag;
         const char *part;
         const char *option;
-    } switches[] = {{"listen-client-urls", "https://", "client_tls"}, {"listen-peer-urls", "https://", "peer_tls"}};
+    } switches[] = {{"listen-client-urls", "https://", "client_tls"},
+                    {"listen-peer-urls", "https://", "peer_tls"}};
     /* A file that is silent about elections means etcd's defaults, not Faultline's or a fuzzer's. */
     config->options = json_pack("{s:f, s:f, s:b}", "heartbeat", 0.1, "election", 1.0, "pre_vote",
                                 etcd_version(binary) >= ETCD_VERSION(3, 5, 0));

@@ -4,9 +4,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/etcd/config/file.h"
 
-#include "sim/base/text_file.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_file.h"
 #include "sim/servers/server/machine/arguments.h"
 
 #include <ctype.h>

@@ -28,7 +28,7 @@ struct unit {
     json_t *environment;
     json_t *environment_files;
     json_t *commands;
-    json_t *variables; /* Such items by name. */
+    json_t *variables;    /* Such items by name. */
     bool has_preparation; /* An ExecStartPre may set further variables. */
 };
 
@@ -189,7 +189,8 @@ static bool read_environment_file(struct unit *unit, const json_t *item)
     }
     if (!file->path || access(path, F_OK) != 0) {
         if (!is_optional) {
-            return etcd_file_fail(file, line_of(item), "EnvironmentFile: found no %.200s; copy it beside the unit", named);
+            return etcd_file_fail(file, line_of(item),
+                                  "EnvironmentFile: found no %.200s; copy it beside the unit", named);
         }
         file->absent_file_line = line_of(item);
         return etcd_file_add_foreign(file, line_of(item), "EnvironmentFile");

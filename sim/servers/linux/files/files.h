@@ -7,10 +7,10 @@
 #ifndef SIM_SERVERS_LINUX_FILES_FILES_H
 #define SIM_SERVERS_LINUX_FILES_FILES_H
 
-#include "sim/world/disk/posix.h"
 #include "sim/servers/linux/file_events.h"
 #include "sim/servers/linux/io/file.h"
 #include "sim/servers/linux/io/queue.h"
+#include "sim/world/disk/posix.h"
 
 #include <sys/inotify.h>
 

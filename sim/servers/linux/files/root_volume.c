@@ -5,11 +5,11 @@
  * runs. In a container, this volume is the memory behind tmpfs, and share.c has the disk. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
+#include "sim/servers/linux/files/container.h"
+#include "sim/servers/linux/kernel.h"
 #include "sim/world/disk/chosen_files.h"
 #include "sim/world/disk/strict.h"
 #include "sim/world/disk/watcher.h"
-#include "sim/servers/linux/files/container.h"
-#include "sim/servers/linux/kernel.h"
 
 enum { PERIODS_UNTIL_CLEAN = 2 };
 

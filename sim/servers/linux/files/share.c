@@ -8,11 +8,11 @@
  * A container's layer has only one user, and is a volume on that machine's disk: see sim/world/disk/volumes.h. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/base/hash.h"
+#include "sim/servers/linux/files/container.h"
+#include "sim/servers/linux/kernel.h"
 #include "sim/world/disk/chosen_files.h"
 #include "sim/world/disk/strict.h"
 #include "sim/world/disk/watcher.h"
-#include "sim/servers/linux/files/container.h"
-#include "sim/servers/linux/kernel.h"
 
 static void check(const struct linux_share *share)
 {

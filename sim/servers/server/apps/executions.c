@@ -45,7 +45,8 @@ void server_executions_note(void *context, const struct linux_execution *executi
     server_test_results_see_execution(context, execution);
     note_path(execution->program);
     struct server_node *node = context;
-    bool is_proxy = execution->arguments[0] && execution->arguments[1] && strcmp(execution->arguments[1], "grpc-proxy") == 0;
+    bool is_proxy = execution->arguments[0] && execution->arguments[1] &&
+                    strcmp(execution->arguments[1], "grpc-proxy") == 0;
     for (const char *const *word = execution->arguments; *word; word++) {
         note_path(*word);
         node->has_namespace_proxy |= is_proxy && sim_starts_with(*word, "--namespace");

@@ -14,8 +14,8 @@ struct server_crash;
 struct server_test_results {
     struct server_runner_log log;
     struct server_runner_log unidentified; /* What any grammar finds, for as long as no runner is known. */
-    uint32_t go_runner_count; /* Of the test binaries that a shell has started. */
-    int go_runner_pid;        /* Of the last one. */
+    uint32_t go_runner_count;              /* Of the test binaries that a shell has started. */
+    int go_runner_pid;                     /* Of the last one. */
     bool
         is_shell; /* The program runs others in turn. Otherwise, a second runner is a child of the first one's test. */
     /* Like unsupported requests, these may have caused a failure: the refusals whose errors the program has printed, and the

@@ -188,7 +188,8 @@ static bool has_given_up_too_soon(const struct server_exit *exit)
             const struct sim_machine *peer = joiner->world->machines[number];
             char url[32];
             sim_member_url(joiner->world, number, url);
-            bool is_listed = strcmp(boot->peer_names[slot], peer->name) == 0 && strcmp(boot->peer_urls[slot], url) == 0;
+            bool is_listed =
+                strcmp(boot->peer_names[slot], peer->name) == 0 && strcmp(boot->peer_urls[slot], url) == 0;
             if (peer != joiner && is_listed && was_reachable(joiner, peer)) {
                 return true;
             }
@@ -213,7 +214,8 @@ static bool misconfigured(struct server_exit *exit)
                        machine->name, exit->text);
         return true;
     }
-    if (is_new && !has_given_up_too_soon(exit) && (exit->end == MEMBER_END_OPTIONS || exit->end == MEMBER_END_BOOTSTRAP)) {
+    if (is_new && !has_given_up_too_soon(exit) &&
+        (exit->end == MEMBER_END_OPTIONS || exit->end == MEMBER_END_BOOTSTRAP)) {
         server_excuse_exit(node, "the server refused to start as configured", exit->text);
         return true;
     }

@@ -19,10 +19,10 @@ static const struct format {
     uint8_t first, last, size;
     enum kind kind;
 } formats[] = {
-    {0x00, 0x7f, 0, UNSIGNED}, {0x80, 0x8f, 0, MAP},       {0x90, 0x9f, 0, ARRAY},   {0xa0, 0xbf, 0, TEXT},
-    {0xc0, 0xc0, 0, IGNORED},  {0xc1, 0xc1, 0, INVALID},   {0xc2, 0xc3, 0, BOOLEAN}, {0xc4, 0xc6, 1, TEXT},
-    {0xc7, 0xc9, 1, EXTENSION}, {0xca, 0xcb, 4, IGNORED},  {0xcc, 0xcf, 1, UNSIGNED}, {0xd0, 0xd3, 1, SIGNED},
-    {0xd4, 0xd8, 0, EXTENSION}, {0xd9, 0xdb, 1, TEXT},     {0xdc, 0xdd, 2, ARRAY},   {0xde, 0xdf, 2, MAP},
+    {0x00, 0x7f, 0, UNSIGNED},  {0x80, 0x8f, 0, MAP},     {0x90, 0x9f, 0, ARRAY},    {0xa0, 0xbf, 0, TEXT},
+    {0xc0, 0xc0, 0, IGNORED},   {0xc1, 0xc1, 0, INVALID}, {0xc2, 0xc3, 0, BOOLEAN},  {0xc4, 0xc6, 1, TEXT},
+    {0xc7, 0xc9, 1, EXTENSION}, {0xca, 0xcb, 4, IGNORED}, {0xcc, 0xcf, 1, UNSIGNED}, {0xd0, 0xd3, 1, SIGNED},
+    {0xd4, 0xd8, 0, EXTENSION}, {0xd9, 0xdb, 1, TEXT},    {0xdc, 0xdd, 2, ARRAY},    {0xde, 0xdf, 2, MAP},
     {0xe0, 0xff, 0, SIGNED},
 };
 
@@ -41,7 +41,8 @@ static enum server_scan take_token(struct base_bytes *rest, struct token *token)
 
     unsigned distance = rest->data[0] - (unsigned)format->first;
     size_t number_size = format->size > 0 ? (size_t)format->size << distance : 0;
-    size_t header_size = 1 + number_size + (format->kind == EXTENSION); /* An extension's type precedes its data. */
+    size_t header_size =
+        1 + number_size + (format->kind == EXTENSION); /* An extension's type precedes its data. */
     if (rest->size < header_size) {
         return SERVER_SCAN_MORE;
     }

@@ -205,7 +205,8 @@ static void on_goaway(struct grpc_channel *channel, const nghttp2_goaway *goaway
     bool is_first = !channel->is_draining;
     channel->is_draining = true;
     if (is_first && channel->events.draining) {
-        channel->events.draining(channel->events.context, base_bytes_equal(reason, base_bytes_of("too_many_pings")));
+        channel->events.draining(channel->events.context,
+                                 base_bytes_equal(reason, base_bytes_of("too_many_pings")));
     }
 }
 

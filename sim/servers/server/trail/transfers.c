@@ -9,10 +9,10 @@
 #include "sim/servers/server/trail/baseline.h"
 #include "sim/servers/server/trail/label.h"
 #include "sim/servers/server/trail/search.h"
-#include "sim/world/trace/details.h"
 #include "sim/world/faults/hindrance.h"
 #include "sim/world/faults/turns.h"
 #include "sim/world/network/port_cut.h"
+#include "sim/world/trace/details.h"
 
 #include <assert.h>
 #include <inttypes.h>

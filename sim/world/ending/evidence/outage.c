@@ -50,8 +50,7 @@ void sim_served_never_started(const struct sim_machine *member)
         [ENDING_DELAY_BY_HOLD] = "while the scenario was delaying one of its threads",
     };
     struct sim_world *world = member->world;
-    enum ending_delay delay =
-        ending_rule_on_delay(observe_start(member), served_observe_scenario(world));
+    enum ending_delay delay = ending_rule_on_delay(observe_start(member), served_observe_scenario(world));
     if (delay != ENDING_DELAY_UNEXPLAINED) {
         check_limit(world->check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(PROGRESS),
                     "a member never finished its start, %s", clauses[delay]);

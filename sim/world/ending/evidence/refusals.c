@@ -67,7 +67,8 @@ static raft_term healthy_term(const struct sim_machine *client)
         sim_machine_number proxy = client->as_client.proxies[endpoint - 1];
         enum check_proxy_state state = check_proxy_state_of(world->check, client->number, endpoint);
         bool has_proxy = proxy != 0 || state != CHECK_NO_PROXY;
-        bool has_ended = state == CHECK_PROXY_ENDED || (proxy != 0 && !sim_machine_at(world, proxy)->is_alive);
+        bool has_ended =
+            state == CHECK_PROXY_ENDED || (proxy != 0 && !sim_machine_at(world, proxy)->is_alive);
         if (has_proxy && (world->is_healed || has_ended)) {
             return 0;
         }

@@ -254,7 +254,8 @@ void sim_served_conclude(struct sim_world *world)
                            sim_intent_names[SIM_INTENT_SEVERAL_CLUSTERS]);
     }
     uint32_t rivals[2];
-    if (!world->options.tolerance_exceeded && sim_served_find_rivals(world, rivals) && !maybe_waive_clusters(world)) {
+    if (!world->options.tolerance_exceeded && sim_served_find_rivals(world, rivals) &&
+        !maybe_waive_clusters(world)) {
         check_fact_missing(
             world->check, CHECK_FACT_SERVED,
             "the members formed several clusters: m%" PRIu32 " and m%" PRIu32

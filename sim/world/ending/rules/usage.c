@@ -121,7 +121,8 @@ static bool is_workload_due(const struct ending_usage *usage, enum ending_worklo
 {
     const struct ending_run *run = &usage->run;
     const struct ending_workload *workload = &usage->workloads[kind];
-    bool is_intended = ending_intends(run->scenario, SIM_INTENT_FAILED_REQUESTS) || workload->outcomes.is_asserted;
+    bool is_intended =
+        ending_intends(run->scenario, SIM_INTENT_FAILED_REQUESTS) || workload->outcomes.is_asserted;
     if (is_intended || is_excused(usage)) {
         return false;
     }

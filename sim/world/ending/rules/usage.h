@@ -35,7 +35,7 @@ enum ending_workload_kind {
 
 struct ending_workload {
     bool was_sent;
-    bool was_refused; /* Every time; only for administrative requests. */
+    bool was_refused;        /* Every time; only for administrative requests. */
     bool precedes_assertion; /* The scenario has evaluated one since the first request. */
     struct ending_outcomes outcomes;
     uint64_t failed_ns;   /* When the last request failed. */

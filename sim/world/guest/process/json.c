@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/base/base64.h"
 #include "sim/world/guest/process/json.h"
+#include "sim/base/base64.h"
 
 #include <string.h>
 
@@ -203,7 +203,8 @@ void guest_json_print(const struct guest_json *value, char *out, size_t size)
 void guest_json_put_base64(struct base_buffer *out, const void *bytes, size_t size)
 {
     base_put_u8(out, '"');
-    sim_base64_encode((struct base_bytes){bytes, size}, (char *)base_buffer_extend(out, SIM_BASE64_SIZE(size)));
+    sim_base64_encode((struct base_bytes){bytes, size},
+                      (char *)base_buffer_extend(out, SIM_BASE64_SIZE(size)));
     base_put_u8(out, '"');
 }
 

@@ -4,12 +4,12 @@
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/ledger.h"
-#include "sim/servers/drivers/drivers.h"
 #include "sim/script/script.h"
+#include "sim/servers/drivers/drivers.h"
 #include "sim/servers/server/protocols/buffer.h"
 #include "sim/servers/server/server.h"
-#include "sim/world/target/target.h"
 #include "sim/world/plant/plant.h"
+#include "sim/world/target/target.h"
 #include "tests/check/client/fields/damage.h"
 
 #include <assert.h>

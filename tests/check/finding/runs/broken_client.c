@@ -48,7 +48,8 @@ void __wrap_client_watchers_reset(struct client *client, uint64_t connection)
 int main(int argc, char **argv)
 {
     char error[SCRIPT_TEXT_MAX] = "usage: broken_client FLAW FILE";
-    struct script_file *file = argc == 3 ? script_open_for(&sim_target_builtin, argv[2], NULL, 0, error) : NULL;
+    struct script_file *file =
+        argc == 3 ? script_open_for(&sim_target_builtin, argv[2], NULL, 0, error) : NULL;
     if (!file) {
         (void)puts(error);
         return 2;

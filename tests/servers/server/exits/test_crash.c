@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/random.h"
-#include "sim/check/finding/prose.h"
 #include "sim/base/utf8.h"
+#include "sim/check/finding/prose.h"
 #include "sim/servers/server/exits/crash.h"
 #include "sim/servers/server/protocols/buffer.h"
 

@@ -100,7 +100,8 @@ static void forward(const char *line, char text[LINE_BYTES])
 
 static double delay(bool is_put, double age)
 {
-    if (is_put && ((has_restarted && is(defect, "slow-writes")) || (is(name, "m3") && is(defect, "distant")))) {
+    if (is_put &&
+        ((has_restarted && is(defect, "slow-writes")) || (is(name, "m3") && is(defect, "distant")))) {
         return 4;
     }
     if (has_restarted && ((is(defect, "freezes") && phase(age, 17) > 5) ||
@@ -199,7 +200,8 @@ static void serve(int client)
     struct reply *reply = calloc(1, sizeof *reply);
     reply->client = client;
     answer(line, is_put, reply->text);
-    if (is_put && is(name, "m3") && (is(defect, "delayed") || (has_restarted && is(defect, "delayed-after-restart")))) {
+    if (is_put && is(name, "m3") &&
+        (is(defect, "delayed") || (has_restarted && is(defect, "delayed-after-restart")))) {
         pthread_t thread;
         pthread_create(&thread, NULL, send_reply_later, reply);
         pthread_detach(thread);
@@ -239,12 +241,14 @@ int main(int argc, char **argv)
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(PORT)};
     int listener = socket(AF_INET, SOCK_STREAM, 0);
     setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
-    if (bind(listener, (struct sockaddr *)&address, sizeof address) != 0 || listen(listener, SOMAXCONN) != 0) {
+    if (bind(listener, (struct sockaddr *)&address, sizeof address) != 0 ||
+        listen(listener, SOMAXCONN) != 0) {
         return 1;
     }
     for (;;) {
         int client = accept(listener, NULL, NULL);
-        setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_usec = 200000}, sizeof(struct timeval));
+        setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_usec = 200000},
+                   sizeof(struct timeval));
         serve(client);
     }
 }

@@ -460,8 +460,8 @@ static void credit(struct check_rules *rules, const struct rules_member *member,
 
     if (!is_accepted) {
         /* A faulty follower may accept entries without their predecessor, and its leader cannot tell. */
-        bool answers_append = message->own.kind == CHECK_SHOWN_APPEND_REPLY && shown_is_set(&message->request) &&
-                              message->request.term == term->number;
+        bool answers_append = message->own.kind == CHECK_SHOWN_APPEND_REPLY &&
+                              shown_is_set(&message->request) && message->request.term == term->number;
         message->request.term = term->number;
         message->highest_index = shown_most_acknowledged(rules, member, term);
         if (answers_append) {
