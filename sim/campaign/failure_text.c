@@ -131,12 +131,11 @@ void campaign_failure_text_print(FILE *out, const struct campaign_failure *failu
                                  const struct campaign_failure_text *text)
 {
     const char *checker = "";
-    const char *lead = "";
+    const char *lead = ": ";
     switch (failure->kind) {
     case CAMPAIGN_VIOLATED:
     case CAMPAIGN_SHOWN:
         checker = check_info(failure->judge)->name;
-        lead = ": ";
         break;
     case CAMPAIGN_WRONG:
         lead = sim_starts_with(text->rule, CHECK_INPUT_ERROR) ? "" : "script error: ";

@@ -4,6 +4,8 @@
 #include "sim/check/liveness/fault_free.h"
 #include "sim/check/state.h"
 
+#define SECOND_NS UINT64_C(1000000000)
+
 /* The table has the open renewals. Under these ids, which no request has, it also has the latest time at which the
  * member answered a renewal of the stream in that way. */
 #define LATEST_ANSWER UINT64_MAX
@@ -53,7 +55,7 @@ void check_stream_response(struct check *check, uint64_t now, uint32_t member, u
 
     bool is_delayed = !check_calm_is_prompt(check, open->since_ns);
     if (response->ttl_s > 0) {
-        is_delayed |= was_queued_too_long(check, now, open, (uint64_t)response->ttl_s * CHECK_SECOND_NS);
+        is_delayed |= was_queued_too_long(check, now, open, (uint64_t)response->ttl_s * SECOND_NS);
     }
     check_questions_take(renewals, open);
     note(check, now, member, client, LATEST_ANSWER);

@@ -109,6 +109,7 @@ struct text *to_peer(int peer)
 
     int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
     struct sockaddr_in address = address_of(0x0a000000 + (uint32_t)peer, PEER_PORT);
+    /* NOLINTNEXTLINE(bugprone-unused-return-value): a failure shows at the first write. */
     (void)connect(fd, (struct sockaddr *)&address, sizeof address);
     struct link *link = add_link(fd, peer);
     nowhere.size = 0;

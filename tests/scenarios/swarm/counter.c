@@ -1,6 +1,7 @@
 /* counter MODE FOLDER: issues a rising number twice a second, and keeps it in FOLDER.
  * Modes that begin with "ok" are sound. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#define _DEFAULT_SOURCE
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>

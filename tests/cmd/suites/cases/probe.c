@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Asks for io_uring and goes on without it, as libuv does. The lost update has nothing to do with that. */
+#define _DEFAULT_SOURCE
 #include <pthread.h>
 #include <sys/syscall.h>
 #include <unistd.h>

@@ -50,7 +50,8 @@ static void wait_for(double seconds)
 
 static double phase(double age, int period)
 {
-    return age - (int)age / period * period;
+    int whole_periods = (int)age / period;
+    return age - whole_periods * period;
 }
 
 /* Returns the key's pair, or else the first free one. */
