@@ -547,6 +547,18 @@ static bool identifies_node(const struct server_runner_log *log, const char *lin
     return begins_node(log, line) || begins_node_summary(log, line);
 }
 
+static bool is_script_file(struct base_bytes name)
+{
+    static const char *const extensions[] = {".js", ".cjs", ".mjs", ".ts", ".cts", ".mts"};
+    for (size_t slot = 0; slot < sizeof extensions / sizeof extensions[0]; slot++) {
+        size_t size = strlen(extensions[slot]);
+        if (name.size > size && memcmp(name.data + name.size - size, extensions[slot], size) == 0) {
+            return !memchr(name.data, ' ', name.size);
+        }
+    }
+    return false;
+}
+
 /* A test or suite fails after its failed subtests, with less indentation. Only the subtests count, as with Go. */
 static void add_node_failure(struct server_runner_log *log, struct base_bytes name, size_t indent)
 {
@@ -562,8 +574,7 @@ static void add_node_failure(struct server_runner_log *log, struct base_bytes na
     log->unnamed_count += log->failed.count == earlier_count; /* Names need not be unique. */
 
     /* The runner names a file whose process has ended early. */
-    log->has_stopped_early |=
-        name.data[0] == '/' && !memchr(name.data, ' ', name.size) && memchr(name.data, '.', name.size);
+    log->has_stopped_early |= is_script_file(name);
 }
 
 static bool read_node(struct server_runner_log *log, const char *line)
