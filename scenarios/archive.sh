@@ -62,8 +62,8 @@ while read -r name arrow path _; do
 done <"$work/needed"
 # These are compiled into the program.
 add_licence "$(pkg-config --variable=includedir sqlite3)/sqlite3.h"
-runtime=$("${CXX:-c++}" -print-file-name=libstdc++.a)
-[ ! -f "$runtime" ] || add_licence "$runtime"
+# No package manager need know the compiler, and its runtime's licence asks for nothing more than this.
+echo "libstdc++ and libgcc: linked under the GCC Runtime Library Exception 3.1" >>"$licences/README"
 [ ! -d /usr/share/common-licenses ] || cp -R /usr/share/common-licenses "$licences"
 
 # Unlike a RUNPATH, an RPATH also applies to the libraries' own dependencies.

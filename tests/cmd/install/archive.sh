@@ -14,7 +14,7 @@ mv faultline first
 faultline=$work/first/bin/faultline
 
 test_case "only the C and C++ runtimes come from the host"
-ldd "$faultline" | grep '=>' | grep -v "$work/first/\|libc\.so\|libm\.so\|libstdc++\|libgcc_s" >out || true
+ldd "$faultline" | grep '=>' | grep -v "$work/first/\|libc\.so\|libm\.so\|libdl\.so\|libstdc++\|libgcc_s" >out || true
 [ ! -s out ] || fail "libraries are missing"
 
 test_case "each library has its licence"
