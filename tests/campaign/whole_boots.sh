@@ -55,7 +55,7 @@ gives 3 'seeds 2 4 6 8 10 12 14 16 of "four"' merge old1.db -o half.db
 
 test_case "a shard of each kind is no whole campaign, even if the builds are taken for the same"
 sed -i 's/ sleep(1\*ms)//' boots.lua # The script of the old shards, whose pause has no effect.
-gives 3 'not judged' run boots.lua --shard 2/2 --db new2.db
+gives 0 held run boots.lua --shard 2/2 --db new2.db
 gives 2 'different builds' merge old1.db new2.db -o mixed.db
 sqlite3 old1.db "ATTACH 'new2.db' AS new; UPDATE main.part SET program = (SELECT program FROM new.part);
     DELETE FROM main.run WHERE (scenario, seed) IN (SELECT scenario, seed FROM new.run)"

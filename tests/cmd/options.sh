@@ -15,12 +15,11 @@ grep -o '"\([a-z]* \)\{1,\}"' "$root/sim/campaign/options.def" | tr -d '"' | tr 
 is "the commands that take options" 19 "$(grep -cxFf commands named)"
 is "other names" "" "$(grep -vxFf commands named | xargs)"
 
-test_case "of two descriptions, the last applies, and a warning names the other"
+test_case "a second description is refused, unless it is the same file"
 echo 'return { objectives = { write_gap = 600*ms } }' >tight.lua
 echo 'return { cluster = { members = 3 } }' >members.lua
 set -- --seeds 1 --jobs 1 --filter 'leader loses'
-gives 0 'warning: --cluster: tight.lua is ignored; .* members.lua$' run --cluster tight.lua --cluster members.lua "$@"
-gives 1 'warning: --cluster: members.lua is ignored' run --cluster members.lua --cluster tight.lua "$@"
+gives 2 'members.lua: found a second description beside tight.lua' run --cluster tight.lua --cluster members.lua "$@"
 gives 1 missed run --cluster tight.lua --cluster ./tight.lua "$@" --junit objective.xml
 lacks warning
 

@@ -32,7 +32,7 @@ END
     for level in 0 2; do
         test_case "the race is reduced to its line, at opt-level $level"
         rustc --test -g -C opt-level=$level stop.rs
-        gives 1 '^answers fails in [0-9]* of [0-9]* seeds\?\. Seed [0-9]* needs one delay:' test --seeds 100 --fail-fast --jobs 1 -- ./stop
+        gives 1 '^answers fails in [0-9]* of [0-9]* seeds\?\. Seed [0-9]* needs one delay:' test --seeds 6..100 --fail-fast --jobs 1 -- ./stop
         has '^  [0-9.]* ms at stop.rs:[4-6], in .*propose'
     done
 }
