@@ -47,8 +47,7 @@ pages='--cluster m1.txt --cluster m2.txt --cluster m3.txt'
 
     test_case "a configuration is recognised, and a replay names it once"
     describe 'objectives = { write_gap = 0.5*s }'
-    echo 'return { cluster = { members = 5 } }' >earlier.lua
-    set -- run --cluster config $pages --cluster earlier.lua --cluster d.lua --filter 'leader loses' --seeds 1 --jobs 1 --db c.db
+    set -- run --cluster config $pages --cluster d.lua --filter 'leader loses' --seeds 1 --jobs 1 --db c.db
     gives 1 '3 members, heartbeat 200 ms, election timeout 2 s' "$@" --json c.json
     line=$(sed -n '/"replay": /{s/.*"faultline replay \(.*\)".*/\1/p;q;}' c.json)
     is "the mentions of the file" 1 "$(echo "$line" | grep -o ' config' | wc -l)"

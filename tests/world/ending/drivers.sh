@@ -45,7 +45,7 @@ gives 1 '"631' server d.lua
 variant ''
 
 test_case "missing evidence, and crashes"
-on_kv 3 'no member could serve the final reads' "expect(cli:put('a', 'v')); $failed_put" --server-args=--die-on-error
+on_kv 3 'no quorum was alive after healing' "expect(cli:put('a', 'v')); $failed_put" --server-args=--die-on-error
 on_kv 3 'impossible after healing' 'cli:put("k", "v")' --server-args=--fail-puts --checks safety
 variant 'd.guarantees = { "history" }'
 on_kv 3 'no write succeeded' 'cli:put("k", "v")' --server-args=--fail-puts

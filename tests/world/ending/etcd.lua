@@ -22,7 +22,7 @@ scenario "a panic beside a harmless disk setting" { -- etcd#21966
 }
 
 scenario "a follower returns without its directory" {
-  seeds = 1,
+  seeds = 1, intends = { "refused_start" },
   run = function(c)
     c:await_healthy()
     local m = c:followers()[1]

@@ -24,7 +24,7 @@ for fault in disk link; do
 done
 
 test_case "a full store excuses refused puts, but not refused deletions"
-sed 's/failure_mode = "follower"/cluster = { quota = 100*KiB }/
+sed 's/failure_mode = "follower"/intends = { "failed_requests" }, cluster = { quota = 100*KiB }/
     s/c:measure_failure(/c:client():put("k", ("x"):rep(100*KiB)); spawn(/; s/=40/=10/' "$here/follower-refuses-writes.lua" >full.lua
 on_etcd 1 '^progress: a member did not return to service: .* writes' replay full.lua --seed 1
 sed -i 's/bytes=10/bytes=1000/' full.lua
