@@ -152,7 +152,10 @@ static bool handle_hang(struct script_run *run, bool has_stepped, struct script_
     char limit[32];
     char why[96];
     script_text_duration(sim_ending_limit_ns(run->world), limit);
-    if (script_tasks_outlive_run(run) && !sim_ending_has_healed(run->world)) {
+    /* A fuzzer's tasks all end by themselves, so on a core one that does not has met a call that hangs. */
+    bool runs_processes = sim_target_can(sim_world_options(run->world)->target, SIM_CAN_PROCESSES);
+    bool must_tasks_end = script_is_fuzzer(run) && !runs_processes;
+    if (script_tasks_outlive_run(run) && !sim_ending_has_healed(run->world) && !must_tasks_end) {
         (void)snprintf(why, sizeof why, "had not ended at the time limit of %s", limit);
         give_up_on_tasks(run, has_stepped ? why : "waits, and no events are pending", stop);
         return false;
