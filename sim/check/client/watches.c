@@ -16,6 +16,7 @@ struct seen_watch {
     uint64_t id;
     uint32_t client;
     uint32_t member;
+    uint32_t incarnation; /* Of that member, at its latest create request. */
     uint64_t connection;
     uint64_t create_stamp; /* Of its latest create request. */
     uint64_t create_key;
@@ -343,6 +344,7 @@ void check_watches_sent(struct check_clients *clients, const struct seen_request
         watch->silent_count = 0;
     }
     watch->member = request->member;
+    watch->incarnation = request->incarnation;
     watch->connection = request->connection;
     watch->disconnected_ns = 0;
     watch->create_stamp = request->stamp;
@@ -840,9 +842,17 @@ static void give_up(struct check_clients *clients, const struct seen_watch *watc
         return;
     }
 
+    /* After GOAWAY, a client sends nothing more on the watch's connection. So no reset tells it of a power loss. */
+    const struct check_member *member = check_member(clients->check, watch->member);
+    uint64_t disconnected_ns = watch->disconnected_ns;
+    bool is_direct = check_proxy_port(clients, watch->client, watch->member) == 0;
+    if (disconnected_ns == 0 && is_direct && member->incarnation != watch->incarnation) {
+        disconnected_ns = member->started_ns;
+    }
+
     struct change owed = overdue_message(clients, watch);
     uint64_t since_ns = watch->active_ns;
-    uint64_t until_ns = watch->disconnected_ns != 0 ? watch->disconnected_ns : clients->now;
+    uint64_t until_ns = disconnected_ns != 0 ? disconnected_ns : clients->now;
     const struct seen_revision *entry =
         watch->cluster ? check_revision_at(watch->cluster, owed.revision) : NULL;
     if (entry && entry->time_ns > since_ns) {
@@ -851,7 +861,7 @@ static void give_up(struct check_clients *clients, const struct seen_watch *watc
     if (until_ns <= since_ns + CHECK_GRACE_NS) {
         check_clients_limit(
             clients, CHECK_BIT(WATCH),
-            watch->disconnected_ns != 0
+            disconnected_ns != 0
                 ? "a watch lost its connection and never got another, so its last events are unchecked"
                 : "the final reads ran out of time while a watch lagged");
         return;

@@ -155,6 +155,32 @@ Test(clients_stalls, a_watch_that_was_silent_before_that_is_not_judged)
     cr_assert(why && strstr(why, "the watch may have stalled"));
 }
 
+/* The member restarts `seconds` after a put that the watch never gets, and the client does not notice. */
+static void give_up_after_restart(uint64_t seconds)
+{
+    struct check_final_reader reader = {0};
+    miss_a_put();
+    box.now += seconds * SECOND;
+    check_down(box.check, box.now, 1, true);
+    box_restart(1);
+    cr_assert(finish_reads(&reader));
+    box.now += 61 * SECOND;
+    cr_assert_not(check_final_round(box.check, box.now, &reader, true));
+}
+
+Test(clients_stalls, a_watch_on_a_process_that_has_gone_is_exempt)
+{
+    give_up_after_restart(29);
+    cr_assert(box_is_exempt("a watch lost its connection"));
+    cr_assert_null(box_why_unchecked());
+}
+
+Test(clients_stalls, a_watch_that_was_silent_before_the_restart_is_not_judged)
+{
+    give_up_after_restart(31);
+    cr_assert_not_null(box_why_unchecked());
+}
+
 Test(clients_stalls, a_member_cancels_no_watch_without_a_reason)
 {
     uint64_t id = create();
