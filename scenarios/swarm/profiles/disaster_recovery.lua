@@ -90,7 +90,7 @@ end
 ---@param world swarm.config
 ---@return faultline.member[]
 local function destroy_quorum(c, world)
-  local survivors, kept = {}, random(0, c:spare(world.cluster.members))
+  local survivors, lost, kept = {}, {}, random(0, c:spare(world.cluster.members))
   for _, m in ipairs(shuffle(c:members())) do
     local is_learner = m.role == "learner"
     if is_learner and random(2) == 1 or not is_learner and kept > 0 then
@@ -98,8 +98,15 @@ local function destroy_quorum(c, world)
       if m.last_index > 0 then survivors[#survivors + 1] = m end
     else
       if m.alive then m:power_off() end
-      m:wipe()
+      lost[#lost + 1] = m
     end
+  end
+
+  -- A surviving leader may still receive their acknowledgements, and then commits what only their disks hold.
+  sleep(2*s)
+  for _, m in ipairs(lost) do
+    if m.alive then m:power_off() end -- The end of an earlier fault has restarted it.
+    m:wipe()
   end
   return survivors
 end
@@ -236,7 +243,6 @@ function disaster.run(c, world)
   for _, m in ipairs(c:members()) do ids[#ids + 1] = m.member_id end
   swarm.has_recovered = true -- A member that is still stopping must not restart on its wiped disk.
   local survivors = destroy_quorum(c, world)
-  sleep(2*s)
   local is_forced = #survivors > 0 and random(2) == 1
   local members = is_forced and force(c, survivors, ids)
   crash_recovered(c, members or restore(c, backup, known, #survivors == 0))

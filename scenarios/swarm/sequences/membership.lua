@@ -226,7 +226,8 @@ local function unsafe_add(swarm, leader)
   for _, m in ipairs(down) do -- Undoing an earlier fault may have restarted it.
     if m.alive then return compound.revive(down) end
   end
-  expect(not done and err.code ~= "timeout", "a bare quorum rejects a new voter")
+  local may_lose_refusal = swarm.world.network.corrupt > 0 -- A follower forwards the request on a connection.
+  expect(not done and (err.code ~= "timeout" or may_lose_refusal), "a bare quorum rejects a new voter")
   compound.revive(down)
 end
 
