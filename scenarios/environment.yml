@@ -20,6 +20,7 @@ dependencies:
   - libedit
   - zstd
   - zlib
+  - libiconv
   - libseccomp
   - libarchive
   - yaml

@@ -4,7 +4,7 @@
 
 faultline_library(sim
     NEEDS faultline::core PkgConfig::FAULTLINE_LUA
-    USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD ${CMAKE_DL_LIBS} m)
+    USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_ZLIB PkgConfig::FAULTLINE_ZSTD Iconv::Iconv ${CMAKE_DL_LIBS} m)
 
 add_subdirectory(base)
 add_subdirectory(campaign)

@@ -26,6 +26,7 @@ pkg_check_modules(FAULTLINE_SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
 pkg_check_modules(FAULTLINE_YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 pkg_check_modules(FAULTLINE_ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(FAULTLINE_ZSTD REQUIRED IMPORTED_TARGET libzstd>=1.4) # ZSTD_compress2.
+find_package(Iconv REQUIRED) # glibc has it, but conda-forge's header belongs to GNU libiconv.
 
 # SQLite is the largest, and few commands need it. Linked statically, it costs nothing at the start.
 set(suffixes ${CMAKE_FIND_LIBRARY_SUFFIXES})
