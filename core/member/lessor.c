@@ -226,7 +226,8 @@ static void attempt(struct member *member, struct member_forward *forward)
         forward->blocks_stream = true;
         member_stream_block(member, forward->connection);
     }
-    if (member->leader == RAFT_NONE) { /* etcd's waitLeader looks once in each election timeout. */
+    /* etcd's waitLeader looks once in each election timeout, and does not accept a leader that has been removed. */
+    if (member->leader == RAFT_NONE || member_cluster_is_removed(&member->cluster, member->leader)) {
         forward->retry_ns = member->now_ns + member->config.election_ticks * member->config.tick_ns;
         return;
     }

@@ -87,6 +87,21 @@ scenario "an addition that reaches a removed leader is lost" { seeds = 2,
   expect = { { of = "add_time", stat = "max", min = 13*s, max = 17*s } },
 }
 
+scenario "renewals do not wait for a removed leader" { seeds = 2,
+  run = function(c)
+    local leader, followers = with_followers(c)
+    local leases = {}
+    for i = 1, 6 do
+      leases[i] = assert(c:client { endpoints = followers[i % 2 + 1] }:grant(6*s))
+      leases[i]:auto(true)
+      sleep(1*s + 1/3)
+    end
+    expect(c:remove_member(leader))
+    sleep(10*s)
+    for _, lease in ipairs(leases) do expect(lease:alive()) end
+  end,
+}
+
 for _, row in ipairs { { "a watch", 8*s }, { "a lease", 8*s }, { "an idle client", 1*s } } do
   local kind, expected = row[1], row[2]
   since_3_5("a leader with " .. kind .. " stops") { seeds = 1,
