@@ -323,6 +323,21 @@ scenario "a wiped machine returns to its address" {
   end,
 }
 
+-- A learner does not campaign, so only its own questions can tell it of the removal.
+scenario "a learner that is removed during a long cut asks again" {
+  seeds = 5, cluster = { members = 3, learners = 1 }, network = { tcp = false },
+  run = function(c)
+    c:await_healthy()
+    local learner = c[4]
+    sleep(6*s)
+    c:isolate(learner)
+    expect(c:remove_member(learner))
+    sleep(60*s)
+    c:heal()
+    eventually(function() return not learner.alive end, { within = 60*s })
+  end,
+}
+
 scenario "who is removed while away" {
   tags = { "hazards", "membership" },
   seeds = 40,
