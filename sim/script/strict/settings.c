@@ -44,7 +44,7 @@ void script_settings_check_size(lua_State *lua, const struct sim_options *option
 {
     if (stated_size(script_state_of(lua)) == 1 && options->cluster.members > 1) {
         script_doom(lua, SCRIPT_INAPPLICABLE,
-                    "needs %u members, but the file of --server-config describes one; if more have joined, "
+                    "needs %u members, but the configuration describes one; if more have joined, "
                     "add --param members=N",
                     (unsigned)options->cluster.members);
     }

@@ -98,7 +98,8 @@ static void add_timeout(json_t *evidence, const struct etcd_file *file, const ch
     }
 }
 
-/* Without a list or discovery, etcd founds a cluster of one. A file without a name and a listener may be an excerpt. */
+/* Without a list or discovery, etcd founds a cluster of one. A file may be an excerpt, unless it has a listener,
+ * and either a name or the command line. */
 static bool founds_lone_member(const struct etcd_file *file)
 {
     static const char *const of_peers[] = {"initial-cluster", "discovery", "discovery-srv",
@@ -109,9 +110,10 @@ static bool founds_lone_member(const struct etcd_file *file)
         }
     }
 
-    bool is_whole = !file->distribution && file->absent_file_line == 0 &&
-                    etcd_file_find(file, "name")->value[0] != '\0' &&
-                    etcd_file_find(file, "listen-client-urls")->value[0] != '\0';
+    const struct etcd_setting *listener = etcd_file_find(file, "listen-client-urls");
+    bool is_command = listener->is_flag || listener->has_separate_value;
+    bool is_whole = !file->distribution && file->absent_file_line == 0 && listener->value[0] != '\0' &&
+                    (is_command || etcd_file_find(file, "name")->value[0] != '\0');
     return is_whole && strcmp(etcd_file_find(file, "initial-cluster-state")->value, "existing") != 0;
 }
 
@@ -128,7 +130,7 @@ static void add_size(json_t *evidence, const struct etcd_file *file, const char 
                                   json_boolean(has_joined || file->kubernetes.is_stacked));
     } else if (is_only_file && founds_lone_member(file)) {
         json_t *fact = cluster_evidence_add_fact(evidence, "members", json_integer(1), "stated", name,
-                                                 etcd_file_find(file, "name")->line);
+                                                 etcd_file_find(file, "listen-client-urls")->line);
         (void)json_object_set_new(fact, "is_partial", json_false());
     }
 

@@ -7,6 +7,7 @@
 #include "sim/servers/etcd/config/file.h"
 #include "sim/world/option_support.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -255,8 +256,12 @@ static bool is_in_range(const struct option *option, double value)
 
 static json_t *to_json(const struct option *option, uint64_t value)
 {
-    if (option->type == FLAG_BOOL || option->type == FLAG_NEGATED) {
+    if (option->type == FLAG_BOOL) {
         return json_boolean(value);
+    }
+    if (option->type == FLAG_NEGATED) {
+        assert(strcmp(option->name, "first_timeout") == 0);
+        return json_string(value ? "full" : "shortened");
     }
     bool is_time = option->type == FLAG_MS || option->type == FLAG_DURATION;
     return is_time ? json_real((double)value / 1e9) : json_integer((json_int_t)value);

@@ -53,6 +53,28 @@ gives 0 '1 member' run --cluster alone.yml --seeds 1 --filter 'no fault'
 sed -i 1d alone.yml
 gives 0 '3 members' run --cluster alone.yml --seeds 1 --filter 'follower crashes'
 
+echo 'etcd --listen-client-urls=http://127.0.0.1:2379 --advertise-client-urls=http://127.0.0.1:2379' >alone.sh
+gives 0 '1 member' run --cluster alone.sh --seeds 1 --filter 'no fault'
+
+test_case "the core takes each modelled setting"
+echo 'scenario "serves" { seeds = 1, run = function(c) expect(c:client():put("k", "v")) end }' >serves.lua
+sed -n 's/^MODELLED("\(.*\)")/\1/p' "$root/sim/servers/etcd/config/settings.def" | while read -r name; do
+    case $name in
+    heartbeat-interval) values=50 ;;
+    max-learners) values=2 ;;
+    auto-compaction-mode) values='periodic revision' ;;
+    feature-gates) values=LeaseCheckpoint=true ;;
+    *-time | *-interval | *-retention) values=5s ;;
+    *-bytes) values=1000000 ;;
+    *-timeout | *-count | *-entries | *-limit) values=2000 ;;
+    *) values='true false' ;;
+    esac
+    for value in $values; do
+        echo "etcd --$name=$value" >one.sh
+        gives 0 '1 held' run serves.lua --server-config one.sh
+    done
+done
+
 test_case "etcd refuses an unknown flag, and skips an unknown variable"
 printf 'nohup etcd --name a \\\n  --electon-timeout 2000\n' >typo.sh
 gives 1 'typo.sh:2: etcd exits' run --cluster typo.sh --seeds 1 --filter 'follower crashes'
