@@ -71,7 +71,7 @@ function checkPlot() {
 async function useModes() {
   const sections = [...document.querySelectorAll("section.mode")];
   const height = document.documentElement.scrollHeight;
-  check(`the first report has ${height} pixels, expected under 6400`, innerWidth < 1200 || height < 6400);
+  check(`the first report has ${height} pixels, expected under 6000`, innerWidth < 1200 || height < 6000);
   check("what held is folded", ![...document.querySelectorAll(".claim, .scenario")].some((one) => one.checkVisibility()));
   check("there are five sections", sections.length === 5);
   for (const section of sections) {
