@@ -28,7 +28,8 @@ scenario "a failed leader is replaced" {
   measures = { ["leader.elected"] = { "terms_used" }, ["leader.election-time"] = { "election_time" },
                ["leader.no-writes"] = { "write_gap" } },
   needs = common.needs("leader"),
-  intends = { "failed_requests", "skipped_assertion" }, -- A system may lack failover, or have too few members for it.
+  -- Another system than etcd may lack failover, or have too few members for it.
+  intends = not common.is_etcd and { "failed_requests", "skipped_assertion" } or nil,
   seeds = (common.on_etcd(3) or 1) * common.SEEDS,
   cluster = common.cluster(),
   run = function(c)

@@ -216,7 +216,8 @@ scenario "a backup taken under load restores" {
 
 scenario "all members lose power under load" {
   claims = { "several.at-once" },
-  intends = { "idle_trigger" }, -- A server that seldom syncs loses power at the deadline instead.
+  -- Another system than etcd may seldom sync, and then loses power at the deadline instead.
+  intends = not common.is_etcd and { "idle_trigger" } or nil,
   arms = common.on_etcd { "durability" },
   needs = { "registers", "power_loss" },
   seeds = common.SEEDS,
