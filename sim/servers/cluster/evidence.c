@@ -102,12 +102,8 @@ static void add_timeout(json_t *evidence, const struct etcd_file *file, const ch
  * and either a name or the command line. */
 static bool founds_lone_member(const struct etcd_file *file)
 {
-    static const char *const of_peers[] = {"initial-cluster", "discovery", "discovery-srv",
-                                           "discovery-token"};
-    for (size_t i = 0; i < sizeof of_peers / sizeof of_peers[0]; i++) {
-        if (etcd_file_find(file, of_peers[i])->value[0] != '\0') {
-            return false;
-        }
+    if (etcd_file_find(file, "initial-cluster")->value[0] != '\0' || cluster_uses_discovery(file)) {
+        return false;
     }
 
     const struct etcd_setting *listener = etcd_file_find(file, "listen-client-urls");

@@ -163,7 +163,7 @@ static bool has_value(const struct etcd_file *file, const char *name)
     return value[0] != '\0' && strcmp(value, "false") != 0;
 }
 
-static bool uses_discovery(const struct etcd_file *file)
+bool cluster_uses_discovery(const struct etcd_file *file)
 {
     return has_value(file, "discovery") || has_value(file, "discovery-srv") ||
            has_value(file, "discovery-token");
@@ -205,7 +205,7 @@ static void find_misspelt_list(const struct etcd_file *file, struct etcd_founder
 /* Returns NULL, or why the file cannot be checked. Without a list, etcd lists only the member itself. */
 static const char *read_founder(const struct etcd_file *file, struct etcd_founder *out)
 {
-    if (uses_discovery(file)) {
+    if (cluster_uses_discovery(file)) {
         return "uses discovery";
     }
     out->name = *etcd_file_find(file, "name");
@@ -307,7 +307,7 @@ static bool check_advertised(struct etcd_file *file, struct cluster_urls *scratc
 {
     const struct etcd_setting *for_clients = etcd_file_find(file, "listen-client-urls");
     if (for_clients->value[0] != '\0' && !has_value(file, "advertise-client-urls") && !file->document &&
-        !uses_discovery(file)) {
+        !cluster_uses_discovery(file)) {
         return etcd_file_fail(file, for_clients->line,
                               "etcd exits if it has listen-client-urls, but no advertise-client-urls");
     }
@@ -315,7 +315,7 @@ static bool check_advertised(struct etcd_file *file, struct cluster_urls *scratc
     const struct etcd_setting *for_peers = etcd_file_find(file, "listen-peer-urls");
     bool has_own_address = read_urls(for_peers, DEFAULT_URL, scratch) == PLAIN &&
                            has_remote_member(scratch) && !cluster_host_is_wildcard(scratch->items[0].host);
-    if (uses_discovery(file) && has_own_address && !has_value(file, "initial-advertise-peer-urls")) {
+    if (cluster_uses_discovery(file) && has_own_address && !has_value(file, "initial-advertise-peer-urls")) {
         return etcd_file_fail(file, for_peers->line,
                               "the member listens on %s, but without initial-advertise-peer-urls, it tells "
                               "its peers to use " DEFAULT_URL,

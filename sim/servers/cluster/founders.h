@@ -58,6 +58,7 @@ void cluster_founders_add(struct etcd_founders *founders, struct etcd_file *file
 void cluster_founders_check(const struct etcd_founders *founders, const struct server_binary *binary,
                             json_t *evidence);
 
+bool cluster_uses_discovery(const struct etcd_file *file);
 bool cluster_host_is_loopback(const char *host);
 bool cluster_host_is_wildcard(const char *host);
 bool cluster_host_is_address(const char *host);
