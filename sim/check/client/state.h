@@ -148,7 +148,8 @@ struct seen_register {
     uint32_t unconfirmed;      /* Further reads that must agree. */
     bool is_damaged;           /* A known finding was about this key, so the searches leave it out. */
     struct {
-        uint64_t sent; /* Of the last write that was acknowledged before a restored backup began; or 0. */
+        /* The stamp of the last write that was acknowledged before a restored backup began; or 0. */
+        uint64_t sent;
         struct seen_witness write;    /* Its acknowledgement. */
         CHECK_LIST(uint64_t) digests; /* The values that the restored key may have. */
     } backed_up;

@@ -16,7 +16,7 @@ struct seen_watch {
     uint64_t id;
     uint32_t client;
     uint32_t member;
-    uint32_t incarnation; /* Of that member, at its latest create request. */
+    uint32_t incarnation; /* The member's incarnation at the latest create request. */
     uint64_t connection;
     uint64_t create_stamp; /* Of its latest create request. */
     uint64_t create_key;

@@ -10,8 +10,8 @@
  * member answered a renewal of the stream in that way. */
 #define LATEST_ANSWER UINT64_MAX
 #define LATEST_ERROR (UINT64_MAX - 1)
-#define LATEST_DELAYED                                                                                       \
-    (UINT64_MAX - 2) /* It had arrived before the fault-free period, or was queued too long. */
+/* A delayed renewal arrived before the fault-free period, or was queued too long. */
+#define LATEST_DELAYED (UINT64_MAX - 2)
 
 static void note(struct check *check, uint64_t now, uint32_t member, uint32_t client, uint64_t id)
 {

@@ -11,10 +11,10 @@ struct campaign_shrink_host {
     struct campaign_shrink *shrink; /* Has the finding, and receives the counts. */
     const struct campaign_shrink_options *options;
     const struct sim_target *target;
-    uint64_t began_ns;           /* Of real time. */
+    uint64_t began_ns;           /* The start, in real time. */
     uint64_t stop_ns;            /* No candidate of the current phase begins later, */
     bool ignores_time;           /* unless this is set. */
-    size_t action_count;         /* Of the best plan, for the progress. */
+    size_t action_count;         /* The best plan's size, for the progress. */
     char error[SCRIPT_TEXT_MAX]; /* The first error of the search itself, which ends it; or "". */
 };
 

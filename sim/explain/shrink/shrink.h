@@ -15,7 +15,7 @@ struct campaign_shrink_options {
     uint32_t param_count;
     uint64_t seed;
     uint32_t jobs;
-    uint64_t limit_ns; /* Of real time. */
+    uint64_t limit_ns; /* The limit is in real time. */
     /* Called after each trial; may be NULL. `action_count` is that of the best plan so far, or 0 if the script is kept. */
     void (*progress)(void *context, size_t action_count, uint64_t runs);
     void *context;
@@ -41,17 +41,17 @@ struct campaign_shrink {
     enum campaign_shrink_end end;
     char why[SCRIPT_TEXT_MAX];
     struct check_violation violation; /* Of the run as it was. */
-    char sentence[512]; /* What breaks the promise in the small one. */
-    bool is_late;       /* The time was over before nothing more could be done. */
+    char sentence[512];               /* What breaks the promise in the small one. */
+    bool is_late;                     /* The time was over before nothing more could be done. */
     struct campaign_shrink_figures before, after;
     uint64_t run_count;
     size_t seeds_breaking; /* Of so many other ones. */
     size_t seeds_tried;
     struct base_arena texts;
-    uint64_t lost_count; /* Trials without a verdict. */
+    uint64_t lost_count;           /* Trials without a verdict. */
     struct check_finding *finding; /* The record of `violation`. */
-    enum check_judge checker; /* Of `sentence`. A catalogued bug may have changed its symptom. */
-    const char *text;      /* The scenario. */
+    enum check_judge checker;      /* Of `sentence`. A catalogued bug may have changed its symptom. */
+    const char *text;              /* The scenario. */
     uint64_t seeds_needed; /* To meet the failure with 99 % probability; 0 if it is no regression test. */
     size_t seeds_failing_otherwise;
     size_t controls_failing, controls_tried; /* Of other seeds, without the scenario's faults. */

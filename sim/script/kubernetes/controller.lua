@@ -1,8 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- What Kubernetes' control plane decides: which pods exist, which are endpoints, and which may be evicted.
 --
--- It uses nothing of the simulation, so tests/servers/kubernetes/controllers.py can compare it with the real
--- controllers.
+-- This module uses nothing of the simulation, so tests/servers/kubernetes/controllers.py can compare it with the
+-- real controllers.
 local controller = {}
 
 ---One ordinal of a StatefulSet, and the pod that has it now.

@@ -55,10 +55,10 @@ struct etcd_kubernetes {
 /* Zero-initialise. */
 struct etcd_file {
     const char *path;          /* NULL if only text was parsed. */
-    json_t *document;          /* Of etcd's own YAML file; see document.h. */
+    json_t *document;          /* The content of etcd's own YAML file; see document.h. */
     const char *distribution;  /* Whose file it is, or NULL. */
     bool has_late_variable;    /* A unit sets it at its start, so it stays in a value as ${NAME}. */
-    uint32_t absent_file_line; /* Of a unit's optional EnvironmentFile that was not found; or 0. */
+    uint32_t absent_file_line; /* The line of an optional EnvironmentFile that is missing; or 0. */
     struct etcd_kubernetes kubernetes;
     struct etcd_setting settings[ETCD_SETTINGS_MAX];
     uint32_t count;
