@@ -30,6 +30,7 @@ struct script_false_result {
 /* Once the task has returned, the object's user value is its thread, whose stack holds the results. */
 struct handle_object {
     struct script_task *task; /* NULL once it is done. */
+    uint64_t task_number;
     bool is_cancelled;
     bool is_watched; /* A wait or a condition may depend on its end, and must then be evaluated again. */
     struct script_false_result *false_result; /* Or NULL. */
@@ -46,12 +47,17 @@ enum handle_field {
 void script_handle_push(lua_State *lua, struct script_task *task)
 {
     struct handle_object *handle = script_object_new(lua, &script_handle_class, sizeof *handle);
-    *handle = (struct handle_object){.task = task};
+    *handle = (struct handle_object){.task = task, .task_number = task->number};
     (void)lua_rawgeti(lua, LUA_REGISTRYINDEX, task->reference);
     (void)lua_setiuservalue(lua, -2, 1);
 
     lua_pushvalue(lua, -1);
     task->handle = luaL_ref(lua, LUA_REGISTRYINDEX);
+}
+
+uint64_t script_handle_task_number(const void *handle)
+{
+    return ((const struct handle_object *)handle)->task_number;
 }
 
 static struct handle_object *handle_of(const struct script_run *run, const struct script_task *task)

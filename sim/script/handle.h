@@ -7,6 +7,8 @@
 
 /* Pushes the handle of a task that has just been spawned. */
 void script_handle_push(lua_State *lua, struct script_task *task);
+/* `handle` is an object of script_handle_class. The number outlasts the task. */
+uint64_t script_handle_task_number(const void *handle);
 /* The task has returned or was cancelled. Its handle, if it has one, takes the results from its stack. */
 void script_handle_finish(struct script_run *run, struct script_task *task, bool is_cancelled);
 /* The task has returned a lone `false`, which is a mistake unless the script reads it. Call it before the above. */
