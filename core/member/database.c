@@ -3,6 +3,7 @@
 
 #include "core/base/crc32c.h"
 #include "core/member/answers.h"
+#include "core/member/lessor.h"
 #include "core/member/self.h"
 
 enum {
@@ -130,6 +131,7 @@ void member_database_done(struct member *member, uint64_t token, enum disk_statu
     } else if (token == TOKEN_COMMITTED) {
         member->database.is_committing = false;
         member_apply_wake(member);
+        member_lessor_store_committed(member);
     }
 }
 

@@ -10,6 +10,9 @@
  *
  * A forwarded call waits for its answer until it times out, even if another member leads by then (etcd: LeaseRenew).
  *
+ * A renewal first waits for a store commit that is in progress. etcd reads the revision for its reply before it renews
+ * (leaseKeepAlive), and a commit locks out all reads (batchTxBuffered.commit).
+ *
  * Between "confirm" and "renew", a renewal of a checkpointed lease waits for a checkpoint of 0 (§3.6).
  */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -18,6 +21,7 @@
 #include "core/lease/checkpoint_schedule.h"
 #include "core/member/answers.h"
 #include "core/member/contacts.h"
+#include "core/member/database.h"
 #include "core/member/proposals.h"
 #include "core/member/reads.h"
 #include "core/member/renewal_streams.h"
@@ -219,13 +223,18 @@ static void serve_call(struct member *member, const struct call *call, bool may_
     }
 }
 
-/* Pass a call on to the leader. */
-static void attempt(struct member *member, struct member_forward *forward)
+static void block_stream(struct member *member, struct member_forward *forward)
 {
     if (forward->request.is_streamed) {
         forward->blocks_stream = true;
         member_stream_block(member, forward->connection);
     }
+}
+
+/* Pass a call on to the leader. */
+static void attempt(struct member *member, struct member_forward *forward)
+{
+    block_stream(member, forward);
     /* etcd's waitLeader looks once in each election timeout, and does not accept a leader that has been removed. */
     if (member->leader == RAFT_NONE || member_cluster_is_removed(&member->cluster, member->leader)) {
         forward->retry_ns = member->now_ns + member->config.election_ticks * member->config.tick_ns;
@@ -264,9 +273,17 @@ static void serve_here(struct member *member, uint64_t connection, const struct 
     }
 }
 
-/* Returns whether the call is being forwarded. */
+/* Returns whether the call is waiting here or being forwarded. */
 static bool begin_call(struct member *member, uint64_t connection, const struct wire_request *request)
 {
+    if (request->kind == WIRE_LEASE_KEEPALIVE && member_database_is_committing(member)) {
+        struct member_forward *waiting = put_aside(member, connection, request, HOST_NEVER);
+        waiting->awaits_commit = true;
+        waiting->retry_ns = HOST_NEVER;
+        block_stream(member, waiting);
+        return true;
+    }
+
     uint64_t deadline_ns = member->now_ns + member_request_timeout(member);
     if (member_is_leader(member)) {
         serve_here(member, connection, request, deadline_ns);
@@ -443,6 +460,18 @@ static void retry_calls(struct member *member)
         } else {
             attempt(member, &lessor->forwards[slot]);
             slot++;
+        }
+    }
+}
+
+void member_lessor_store_committed(struct member *member)
+{
+    for (uint32_t slot = 0; slot < member->lessor.forward_count; slot++) {
+        struct member_forward *waiting = &member->lessor.forwards[slot];
+        if (waiting->awaits_commit) {
+            waiting->awaits_commit = false;
+            waiting->retry_ns = member->now_ns;
+            waiting->deadline_ns = member->now_ns + member_request_timeout(member);
         }
     }
 }

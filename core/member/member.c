@@ -136,6 +136,14 @@ static void maybe_publish(struct member *member)
     }
 }
 
+/* The bootstrap's entries have term 1, so any later one shows that a leader has served. */
+static bool has_applied_only_bootstrap(const struct member *member)
+{
+    raft_term term = 0;
+    return !member->config.engine && raft_term_at(member->raft, member->apply.applied, &term) == RAFT_OK &&
+           term == 1;
+}
+
 /* A new leader, another, or none (etcd: raftNode.start, step 1). */
 void member_leader_changed(struct member *member, raft_id leader)
 {
@@ -153,6 +161,12 @@ void member_leader_changed(struct member *member, raft_id leader)
     }
     member_reads_leader_changed(member);
     member_lessor_leader_changed(member);
+
+    /* A lost announcement is repeated only after its timeout, as in etcd. But a fault in the instant of the first
+     * election precedes etcd's first message, so there the announcement goes to the second leader. */
+    if (!member->is_published && has_applied_only_bootstrap(member)) {
+        member->publish_ns = 0;
+    }
     maybe_publish(member);
 }
 

@@ -225,3 +225,30 @@ scenario "a single renewal waits for a leader" { seeds = 1,
     expect(lease:keepalive())
   end,
 }
+
+scenario "the loss of the first leader in the instant of its election costs one election" { seeds = 1,
+  run = function(c)
+    c:await_leader():crash()
+    local crashed, cli = now(), c:client { timeout = 1*s }
+    eventually(function() return cli:put("k", "v") end)
+    record("first_write_time", now() - crashed)
+  end,
+  expect = { { of = "first_write_time", stat = "max", max = 5*s } },
+}
+
+since_3_5 "a renewal waits for its member's store commit" { seeds = 1,
+  run = function(c)
+    local _, followers = with_followers(c)
+    local lease = c:client { endpoints = followers[1] }:grant(60*s)
+    c:load { endpoints = followers[2], rate = 5, mix = { put = 1 } }
+    followers[1]:disk { sync = 1.5*s }
+    sleep(5*s)
+    for _ = 1, 4 do
+      local sent = now()
+      expect(lease:keepalive())
+      record("renewal_time", now() - sent)
+      sleep(700*ms)
+    end
+  end,
+  expect = { { of = "renewal_time", stat = "max", min = 4*s, max = 6*s } },
+}
