@@ -222,12 +222,15 @@ local function unsafe_add(swarm, leader)
   end
   for _, m in ipairs(down) do m:crash() end
   sleep(random(6.0, 9.0) + 2 * E) -- A member counts as down after 5 s of silence.
-  local done, err = c:add_member {}
+  local done, err
+  for _ = 1, 3 do -- A corrupted frame resets the connection that would have carried the refusal.
+    done, err = c:add_member {}
+    if done or err.code ~= "timeout" or swarm.world.network.corrupt == 0 then break end
+  end
   for _, m in ipairs(down) do -- Undoing an earlier fault may have restarted it.
     if m.alive then return compound.revive(down) end
   end
-  local may_lose_refusal = swarm.world.network.corrupt > 0 -- A follower forwards the request on a connection.
-  expect(not done and (err.code ~= "timeout" or may_lose_refusal), "a bare quorum rejects a new voter")
+  expect(not done and err.code ~= "timeout", "a bare quorum rejects a new voter")
   compound.revive(down)
 end
 
