@@ -36,6 +36,17 @@ void check_generations_started(struct check *check, uint32_t member)
     }
 }
 
+static bool has_other_member(const struct check_generations *generations, uint32_t member)
+{
+    for (uint32_t other = 1; other <= RAFT_MEMBERS_MAX; other++) {
+        if (other != member && generations->of[other] == generations->newest &&
+            (generations->with_data & bit_of(other))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void check_generations_disk_lost(struct check *check, uint32_t member, bool is_wiped)
 {
     struct check_generations *generations = check->generations;
@@ -47,18 +58,9 @@ void check_generations_disk_lost(struct check *check, uint32_t member, bool is_w
         excuse_if_lossy(check, generations->of[member]);
         generations->with_data &= ~bit_of(member);
         generations->wipes++;
+        generations->is_emptied |=
+            generations->of[member] == generations->newest && !has_other_member(generations, member);
     }
-}
-
-static bool has_other_member(const struct check_generations *generations, uint32_t member)
-{
-    for (uint32_t other = 1; other <= RAFT_MEMBERS_MAX; other++) {
-        if (other != member && generations->of[other] == generations->newest &&
-            (generations->with_data & bit_of(other))) {
-            return true;
-        }
-    }
-    return false;
 }
 
 void check_generations_replaced(struct check *check, uint32_t member, bool is_restored)
@@ -73,7 +75,7 @@ void check_generations_replaced(struct check *check, uint32_t member, bool is_re
         generations->newest++;
         generations->restored = 0;
         generations->backup_revision = 0;
-        generations->is_backup_unknown = generations->is_backup_compacted = false;
+        generations->is_emptied = generations->is_backup_unknown = generations->is_backup_compacted = false;
         generations->survivor = is_restored ? 0 : member;
         generations->survivor_from = generations->of[member];
     }

@@ -26,6 +26,8 @@ struct check_generations {
     const struct check_backup *backup; /* Among `backups`; NULL if its generation is unknown. */
     struct check_backup backups[CHECK_BACKUPS_MAX];
     uint32_t backup_count; /* Also those that did not fit. */
+    bool
+        is_emptied; /* All members of the newest generation were wiped, so a later cluster inherits nothing. */
     bool is_backup_compacted;
     bool is_backup_unknown; /* The scenario restored by hand, or from several backups. */
     uint32_t survivor;      /* The member whose forced restart began the newest generation, */

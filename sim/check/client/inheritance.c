@@ -268,7 +268,10 @@ void check_inheritance_replied(struct check_clients *clients, struct seen_cluste
         return;
     }
     cluster->has_revisions = true;
-    if (cluster->generation == 0 || !check_clients_see_all(clients)) {
+    const struct check_generations *generations = clients->check->generations;
+    bool starts_empty =
+        cluster->generation == 0 || (cluster->generation == generations->newest && generations->is_emptied);
+    if (starts_empty || !check_clients_see_all(clients)) {
         return;
     }
     cluster->parent = find_parent(clients, request);

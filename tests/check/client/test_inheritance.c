@@ -71,6 +71,20 @@ Test(clients_inheritance, a_restore_brings_back_no_older_value)
     box_expect(CHECK_DURABILITY, "acknowledged write lost");
 }
 
+Test(clients_inheritance, a_bootstrap_after_a_wipe_of_the_restored_cluster_starts_empty)
+{
+    restore(0);
+    box_put("new", "1", 0, 5);
+    check_wipe(box.check, ++box.now, 1);
+    box_restart(1);
+    box.cluster_id++;
+    box_put("first", "1", 0, 2);
+    box_expect_silence();
+    cr_assert_not(box_is_exempt(""));
+    box_get(1, "first", NULL, 0, 0, 2);
+    box_expect(CHECK_DURABILITY, "acknowledged write lost");
+}
+
 Test(clients_inheritance, a_restore_invents_no_key)
 {
     restore(0);
