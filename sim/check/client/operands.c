@@ -203,6 +203,7 @@ struct check_finding *check_version_finding(struct check_clients *clients, enum 
                                             const struct seen_version *version, const char *rule)
 {
     struct check_finding *finding = check_clients_finding(clients, checker, version->witness.member, rule);
+    finding->is_of_one_key = checker != CHECK_WATCH; /* A watch's findings are of that watch. */
     check_finding_bytes(finding, "key", CHECK_OPERAND_KEY, key->name);
     check_add_client(clients, finding, version->witness.client, version->witness.member);
     check_add_version(clients, finding, "", cluster, key, version);

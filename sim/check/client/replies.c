@@ -54,6 +54,7 @@ static struct check_finding *wrong_result(const struct reply *reply, const char 
     struct check_finding *finding =
         check_request_finding(reply->clients, CHECK_HISTORY, reply->request, "wrong result", detail);
     check_finding_number(finding, "revision", CHECK_OPERAND_REVISION, reply->after);
+    finding->is_of_one_key = true; /* Or of one range. The order of revisions is intact. */
     check_finding_describe(finding, "at revision %" PRId64 " %s", reply->after, detail);
     return finding;
 }

@@ -1,7 +1,7 @@
 /* A bug that harms one lease, one watch or one reply leaves its checker enabled. Later findings about that lease or
  * watch belong to the bug. So does a failed expectation that relied only on them (reliance.c), unless the catalogue lists it
- * as independent. A wrong history of one key stops that checker, unless it judges each key by itself, and explains
- * other checkers' findings about the key.
+ * as independent. A wrong value of one key explains the later findings about that key, and leaves the others checked.
+ * Only a finding about the order of etcd's revisions, or of a core's reference store, stops `history`.
  *
  * A bug of the catalogue with scopes ends the run only if it has damaged the cluster. Otherwise its damage is kept, and
  * explains the later findings about it (damage.h). A bug without scopes counts as a finding of every checker that its entry
@@ -65,6 +65,21 @@ static bool lock_involves(const struct sim_world *world, const struct check_find
     return sim_hold_involves(world, lease);
 }
 
+static bool concerns_keys_of(const struct check_finding *finding, const struct check_finding *earlier)
+{
+    const struct check_operand *key = check_finding_operand(earlier, "key");
+    const struct check_operand *range_end = check_finding_operand(earlier, "range_end");
+    if (!key) {
+        return false;
+    }
+
+    struct script_damage damage = {.scope = SCRIPT_SCOPE_KEY, .key = key->bytes};
+    if (range_end) {
+        damage.range_end = range_end->bytes;
+    }
+    return script_damage_explains(&damage, finding);
+}
+
 static bool follows_from(const struct sim_world *world, const struct check_finding *finding,
                          const struct check_finding *earlier)
 {
@@ -72,10 +87,12 @@ static bool follows_from(const struct sim_world *world, const struct check_findi
         const struct check_operand *lease = check_finding_operand(earlier, "lease");
         return lease && lock_involves(world, finding, lease->number);
     }
+    if (earlier->checker == CHECK_HISTORY && !check_finding_is_harmless(earlier)) {
+        return (check_consequences(CHECK_HISTORY) >> finding->checker & 1) &&
+               concerns_keys_of(finding, earlier);
+    }
     if (finding->checker != earlier->checker) {
-        bool can_follow = earlier->checker == CHECK_HISTORY && !check_finding_is_harmless(earlier) &&
-                          (check_consequences(CHECK_HISTORY) >> finding->checker & 1);
-        return can_follow && share(finding, earlier, "key");
+        return false;
     }
     if (finding->checker == CHECK_LEASE) {
         return share(finding, earlier, "lease");
@@ -120,11 +137,11 @@ static uint64_t disabled_by_damage(const struct check_finding *finding, const st
     if ((own & data) && script_damages_include(damages, SCRIPT_SCOPE_MEMBER)) {
         return (check_consequences(CHECK_HISTORY) & ~CHECK_BIT(PROGRESS)) | EXPECTATIONS;
     }
-    if (finding->is_of_one_key) {
-        return EXPECTATIONS;
+    if (finding->is_of_one_key || (finding->rule && (own & data))) {
+        return EXPECTATIONS; /* The damage explains each further finding about its keys. */
     }
     if (own & data) {
-        return own | CHECK_BIT(STORE) | EXPECTATIONS; /* A store's hash covers every key. */
+        return own | CHECK_BIT(STORE) | EXPECTATIONS; /* The hash of a core's store covers every key. */
     }
     return own | EXPECTATIONS; /* The checker would repeat its finding. */
 }
@@ -377,7 +394,7 @@ static uint64_t identify(void *context, struct check_finding *finding, bool acce
     if (damages->count > 0) {
         return disabled | disabled_by_damage(finding, damages);
     }
-    bool can_resume = disabled_by(finding, finding->checker) != UINT64_MAX;
+    bool can_resume = finding->is_of_one_key || disabled_by(finding, finding->checker) != UINT64_MAX;
     return disabled | (can_resume ? 0 : UINT64_C(1) << finding->checker);
 }
 

@@ -64,6 +64,32 @@ sed 's/^  end,$/    expect(c:client():get(param("key", "b")))\n&/' "$shipped/sup
 explains '{ { key = f.key or "", since = 0 }, { key = "b", since = 0 } }'
 on_etcd 1 '^new findings' run case.lua --known shipped --seeds 1 --param key=c
 
+test_case "damage to one key leaves the others checked"
+cat >case.lua <<'LUA'
+scenario "altered values" { cluster = { members = 1 }, run = function(c)
+  c:await_healthy()
+  local client = c:client()
+  expect(client:put("a", "sound-a") and client:put("b", "sound-b") and client:put("d", "sound-d"))
+  sleep(1*s)
+  c[1]:crash()
+  local edit = ("s/sound-\\([%s]\\)/wrong-\\1/g"):format(param("keys", "a"))
+  expect(c:exec({ "sed", "-i", edit, "/data/etcd/member/snap/db" }, { on = c[1] }).status == 0)
+  c[1]:restart()
+  c:await_healthy()
+  for _, key in ipairs { "a", "a", "b" } do print(client:get(key)) end
+  for _, key in ipairs { "a", "d" } do
+    print(client:txn { compare = { { key, "value", "=", "sound-" .. key } }, success = { { "put", "c", 1 } } })
+  end
+end }
+LUA
+catalogue 'return { key = "a", since = 0 }'
+set -- run case.lua --seeds 1 --program sed
+on_etcd 0 '^  A: t' "$@" --known shipped
+on_etcd 1 'key "b" is "wrong-b"' "$@" --known shipped --param keys=ab
+echo 'history: inconsistent replies' >known.txt
+on_etcd 0 'known' "$@" --known known.txt
+on_etcd 1 'history: wrong result' "$@" --known known.txt --param keys=ad
+
 test_case "a lease"
 cp "$shipped/renewal-by-deposed-leader.lua" case.lua
 explains '{ lease = f.lease, since = 0 }'
