@@ -229,7 +229,10 @@ static const char *why_vacuous(const struct verdict *verdict, const struct check
     if (verdict->operations == 0) {
         return "the history holds no client operation";
     }
-    return has_success(recording, revised) ? NULL : "no operation succeeded";
+    if (!has_success(recording, revised)) {
+        return "no operation succeeded";
+    }
+    return has_observation(recording, revised) ? NULL : "no read or swap has a known result";
 }
 
 static int judge(const struct check_request *request, struct check_import *import)
@@ -246,9 +249,6 @@ static int judge(const struct check_request *request, struct check_import *impor
             verdict.status = NOT_JUDGED;
             verdict.word = "not judged";
             verdict.why = why;
-        } else if (!why && !has_observation(&recording, &revised)) {
-            check_complain(request->paths[0], 0,
-                           "warning: no read or swap has a known result, so the history proves little");
         }
         for (uint32_t i = 0; i < import->text_count; i++) {
             check_doubts_print(request->paths[i], &import->texts[i]);
