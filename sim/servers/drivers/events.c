@@ -7,6 +7,7 @@
 #include "sim/check/finding/cause.h"
 #include "sim/servers/drivers/raft/observer.h"
 #include "sim/servers/server/kubernetes/pods.h"
+#include "sim/world/ending/evidence/intent.h"
 #include "sim/world/ending/give_up.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/steps/steps.h"
@@ -182,11 +183,14 @@ static void end_member(struct server_node *node)
     member->scope = NULL;
     driver_clusters_end(run_of(node), node->machine);
     driver_raft_see_end(run_of(node), node);
-    run_of(node)->members[node->machine->number].terms.has_lost_power =
-        node->machine->killed_by == SIM_DOOM_POWER_OFF;
+    bool has_lost_power = node->machine->killed_by == SIM_DOOM_POWER_OFF;
+    run_of(node)->members[node->machine->number].terms.has_lost_power = has_lost_power;
+
+    /* A fuzzer measures no outage, and finds more if its clients move on to the next leader at once. */
+    bool is_silent = has_lost_power && !sim_is_fuzzer(node->world);
     for (struct driver_scope *scope = run_of(node)->scopes; scope; scope = scope->next) {
         if (!scope->is_closed && scope->session.address == node->address) {
-            driver_post(scope, "member_ended", 0, (struct base_bytes){0});
+            driver_post(scope, is_silent ? "member_silent" : "member_ended", 0, (struct base_bytes){0});
         }
     }
 }

@@ -626,6 +626,20 @@ local function perform(task, request)
   return "no leader"
 end
 
+---Replies that the member sent before it ended get time to arrive: they are the writes most likely to be lost.
+---A client program has to find out by itself, so that its reconnection is tested.
+---@param scope driver.scope
+local function end_session(scope)
+  if not scope.is_open or driver.client then return end
+  scope.is_open = false
+  tasks.spawn(scope, function()
+    local limit = native.now() + 0.5
+    while scope.workers > 0 and native.now() < limit do tasks.sleep(0.01) end
+    scope.is_lost, scope.queue = true, {}
+    native.report_session(false)
+  end)
+end
+
 ---@param task driver.task
 local function serve(task)
   local scope = task.scope
@@ -654,6 +668,7 @@ local function serve(task)
       if put_count == 2 then second_put_at = native.now() end
     end
     if not scope.is_lost then native.reply(request, status, result) end
+    if scope.is_silent and not has_answer then end_session(scope) end
   end
   scope.workers = scope.workers - 1
 end
@@ -775,6 +790,9 @@ function events.start(scope, id)
   scope.cluster = native.cluster(id)
   scope.member, scope.leader, scope.term, running[id] = id, 0, 0, scope
   tasks.spawn(scope, run_member)
+  for _, session in pairs(scopes) do
+    if session.is_silent and session.member == id then end_session(session) end
+  end
 end
 
 -- A line feeds the checkers and m.commit. Who leads stays a matter of the polls, which also show that a member serves.
@@ -818,18 +836,10 @@ function events.session(scope, id)
   end)
 end
 
--- Replies that the member sent before it ended get time to arrive: they are the writes most likely to be lost.
--- A client program has to find out by itself, so that its reconnection is tested.
-function events.member_ended(scope)
-  if not scope.is_open or driver.client then return end
-  scope.is_open = false
-  tasks.spawn(scope, function()
-    local limit = native.now() + 0.5
-    while scope.workers > 0 and native.now() < limit do tasks.sleep(0.01) end
-    scope.is_lost, scope.queue = true, {}
-    native.report_session(false)
-  end)
-end
+events.member_ended = end_session
+
+-- A machine without power tells its clients nothing, so each learns of it from a timeout, or from the member's restart.
+function events.member_silent(scope) scope.is_silent = true end
 
 ---The key would otherwise outlive its lease, and the server would be blamed.
 local function check_attachment()

@@ -39,6 +39,11 @@ void sim_intent_widen(struct sim_world *world, uint32_t intents, bool exceeds_to
     }
 }
 
+bool sim_is_fuzzer(const struct sim_world *world)
+{
+    return world->served->is_fuzzer;
+}
+
 struct ending_scenario served_observe_scenario(const struct sim_world *world)
 {
     return (struct ending_scenario){.intents = world->served->intents,

@@ -14,6 +14,7 @@ extern const char *const sim_intent_names[SIM_INTENT_COUNT + 1];
 void sim_intent_declare(struct sim_world *world, uint32_t intents, bool is_fuzzer);
 /* Adds to what the scenario has declared, for the rest of the run. */
 void sim_intent_widen(struct sim_world *world, uint32_t intents, bool exceeds_tolerance, bool is_lossy);
+bool sim_is_fuzzer(const struct sim_world *world);
 bool sim_intends(const struct sim_world *world, enum sim_intent intent);
 
 #endif

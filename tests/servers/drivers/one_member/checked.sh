@@ -29,6 +29,22 @@ test_case "a restore may lose the writes after its backup, but none before"
 plays 0 '1 held' --sound "$restore"
 plays 1 'acknowledged write lost' --short-backup "$restore"
 
+test_case "a client learns of a crash at once, but of a power loss only from its timeout"
+# next_put FAULT CONDITION: the condition is about `err`, the error of a put 1 s after the fault.
+next_put() {
+    plays 0 '1 held' --sound "cli = c:client { timeout = 4*s }
+      expect(cli:put('k', 'first'))
+      c[1]:$1()
+      sleep(1*s)
+      local ok, err = cli:put('k', 'unanswered')
+      expect(not ok and $2)
+      c[1]:restart()
+      c:await_healthy()
+      eventually(function() return cli:put('k', 'again') end)"
+}
+next_put crash 'err.code ~= "no leader"'
+next_put power_off 'err.code == "no leader"' # The client has tried m1, and its connection has timed out.
+
 two_keys='for _, key in ipairs { "cached", "other" } do
     expect(cli:put(key, "first-" .. key) and cli:put(key, "second-" .. key))
     print(cli:get(key))
