@@ -383,13 +383,13 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
                 command, config.hazard);
         return false;
     }
+    if (config.refusal[0] != '\0' && !plan->options.cluster[0]) { /* Likewise. */
+        fprintf(stderr, "faultline %s: %s\n", command, config.refusal);
+        return false;
+    }
     if (config.unknown[0] != '\0') {
         fprintf(stderr, "faultline %s: warning: %s: etcd 3.4 to 3.7 does not read %s as written\n", command,
                 plan->options.server_config, config.unknown);
-    }
-    if (config.invalid[0] != '\0') {
-        fprintf(stderr, "faultline %s: warning: %s: etcd would refuse the value of %s\n", command,
-                plan->options.server_config, config.invalid);
     }
 
     plan->target.cluster_defaults = config.options;

@@ -108,7 +108,7 @@ static bool founds_lone_member(const struct etcd_file *file)
 
     const struct etcd_setting *listener = etcd_file_find(file, "listen-client-urls");
     bool is_command = listener->is_flag || listener->has_separate_value;
-    bool is_whole = !file->distribution && file->absent_file_line == 0 && listener->value[0] != '\0' &&
+    bool is_whole = !file->distribution && listener->value[0] != '\0' &&
                     (is_command || etcd_file_find(file, "name")->value[0] != '\0');
     return is_whole && strcmp(etcd_file_find(file, "initial-cluster-state")->value, "existing") != 0;
 }
@@ -190,16 +190,6 @@ static void add_hazards(json_t *evidence, const struct etcd_file *file, const ch
     }
 }
 
-static void note_absent_file(json_t *evidence, const struct etcd_file *file, const char *name)
-{
-    if (file->absent_file_line > 0) {
-        cluster_evidence_add_line(
-            evidence, "notes",
-            "warning: %s:%u: this EnvironmentFile was not read; if the host has it, copy it beside the unit",
-            name, file->absent_file_line);
-    }
-}
-
 /* --- the whole --- */
 
 static const char *last_part(const char *path)
@@ -247,7 +237,6 @@ static void add_configurations(json_t *evidence, struct etcd_file *const *files,
         add_size(evidence, files[i], names[i], count == 1);
         add_kubernetes(evidence, files[i], names[i]);
         add_hazards(evidence, files[i], names[i]);
-        note_absent_file(evidence, files[i], names[i]);
         cluster_founders_add(founders, files[i], names[i], i > 0 ? binary : NULL,
                              evidence); /* --server-config has tried the first. */
     }

@@ -280,24 +280,6 @@ static bool check_values(struct etcd_file *file, struct cluster_urls *scratch)
             return etcd_file_fail(file, setting->line,
                                   "initial-cluster-state: etcd takes only new or existing");
         }
-        if (etcd_is_malformed_flag(setting->name, setting->value)) {
-            return etcd_file_fail(file, setting->line, "%s: etcd takes only a whole number", setting->name);
-        }
-    }
-    return true;
-}
-
-/* etcd skips a variable or a key of YAML that it does not know, but not a flag. */
-static bool check_flags(struct etcd_file *file)
-{
-    for (const struct etcd_setting *setting = file->settings; setting < file->settings + file->count;
-         setting++) {
-        bool is_flag = (setting->is_flag || setting->has_separate_value) && !setting->is_optional;
-        if (is_flag && etcd_meaning_of(setting->name) == ETCD_UNKNOWN) {
-            return etcd_file_fail(file, setting->line,
-                                  "etcd exits, since no version from 3.4 to 3.7 has the flag --%s",
-                                  setting->name);
-        }
     }
     return true;
 }
@@ -356,8 +338,8 @@ void cluster_founders_add(struct etcd_founders *founders, struct etcd_file *file
     const char *obstacle =
         file->distribution ? "leaves names and addresses to its distribution" : read_founder(file, founder);
     bool is_plausible =
-        file->distribution || ((founders->has_binary || check_flags(file)) && check_values(file, scratch) &&
-                               check_advertised(file, scratch));
+        file->distribution || (etcd_config_check_flags(file, founders->has_binary) &&
+                               check_values(file, scratch) && check_advertised(file, scratch));
     if (!is_plausible || (binary && !etcd_config_try(binary, file))) {
         (void)snprintf(founder->refusal, sizeof founder->refusal, "%.200s:%u: %s.", name,
                        file->error_line > 0 ? file->error_line : 1, file->error);

@@ -21,6 +21,7 @@ target_sources(faultline_server PRIVATE
     config/file.c
     config/probe.c
     config/settings.c
+    config/script.c
     config/unit.c
     config/yaml.c
     discovery.c

@@ -35,6 +35,7 @@ struct server {
     struct server_members *members;   /* NULL unless services of that file are the members. */
     struct server_survey *survey;     /* NULL except in the first boot that finds them. */
     void *driver_state;
+    char hazard[256]; /* For the target. */
     struct server_options options;
     struct server_arguments optional_calls; /* Unsupported requests that the server copes without. */
     struct server_arguments learned_calls; /* Further ones, despite which members served in the first boot. */

@@ -80,7 +80,7 @@ table 2 'etcd would refuse to start' --server-config etcd.yml
 echo 'heartbeat-interval: 50' >>etcd.yml
 table 1 'The bootstrap fails: etcd.yml:3: snapshot-count' --server-config etcd.yml --filter 'leader loses'
 has 'does not read max-txn-opts (line 2)'
-has 'refuse the value of snapshot-count (line 3)'
+gives 2 'etcd.yml:3: snapshot-count' run idle.lua --server-config etcd.yml
 sed -i 's/many/1000/' etcd.yml # A broken cluster gets no table.
 table 0 ', 4 members' --server-config etcd.yml --filter 'leader loses'
 has '^The leader loses power  *0\.[2-9] s'

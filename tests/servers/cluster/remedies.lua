@@ -55,6 +55,16 @@ scenario "quota" { run = function(c)
   expect_cured(cluster)
 end }
 
+-- No log shows such a setting, so settings.sh checks that its remedy is printed for a configuration.
+scenario "hazard" { run = function(c)
+  local cluster = with_data(c, 3, "--unsafe-no-fsync")
+  for number = 1, 3 do
+    cluster:start(number)
+    cluster:await_writes()
+  end
+  expect_cured(cluster)
+end }
+
 -- The table of two members advises a third.
 scenario "third" { run = function(c)
   local cluster = with_data(c, 2)

@@ -9,7 +9,6 @@ HERE = Path(__file__).parent
 names = re.findall(r'^scenario "(\w+)"', (HERE / "remedies.lua").read_text(encoding="utf-8"), re.MULTILINE)
 advice = (HERE / "../../../sim/script/cluster/diagnosis.lua").read_text(encoding="utf-8")
 topics = re.findall(r"(\w+) = {[^{}]*remedy = ", advice)
-topics.remove("hazard")  # No log shows such a setting, so settings.sh tests it with configurations.
 assert topics and set(topics) <= set(names), f"each of {topics} needs a scenario"
 
 for name in names:

@@ -23,6 +23,7 @@ gives 1 'force.yml:5.*force-new-cluster' run --cluster force.yml --seeds 1 --fil
 gives 1 'no-fsync.env:1.*unsafe-no-fsync' run --cluster no-fsync.env --seeds 1 --filter 'follower crashes'
 gives 2 'force.yml:5' run restart.lua --server-config force.yml
 on_etcd 1 'why:.*force-new-cluster' run restart.lua --server-config force.yml
+on_etcd 1 'why: --server-args: with unsafe-no-fsync' run restart.lua --server-args --unsafe-no-fsync
 
 test_case "the same setting is harmless while it is off"
 sed 's/true/false/' force.yml >off.yml
@@ -78,12 +79,30 @@ done
 test_case "etcd refuses an unknown flag, and skips an unknown variable"
 printf 'nohup etcd --name a \\\n  --electon-timeout 2000\n' >typo.sh
 gives 1 'typo.sh:2: etcd exits' run --cluster typo.sh --seeds 1 --filter 'follower crashes'
+gives 2 'typo.sh:2: etcd exits' run restart.lua --server-config typo.sh
 printf 'ETCD_NAME=a\nETCD_ELECTON_TIMEOUT=2000\n' >typo.env
 gives 0 'warning: .*electon-timeout' run --cluster typo.env --seeds 1 --filter 'follower crashes'
 
-test_case "a unit's optional file is read in any encoding, or named as missing"
+test_case "a start script's variables are expanded"
+echo 'scenario "has 2 s" { seeds = 1, run = function(c) expect(c:client():put("k", "v") and E == 2) end }' >timeout.lua
+gives 0 '1 held' run timeout.lua --server-config start.sh
+on_etcd 0 '1 held' run timeout.lua --server-config start.sh
+gives 0 '3 members' run --cluster start.sh --seeds 1 --filter 'follower crashes'
+sed 's/^ETCD_UNSAFE/export &/' start.sh >exported.sh
+gives 1 'exported.sh:6: with unsafe-no-fsync' run --cluster exported.sh --seeds 1 --filter 'follower crashes'
+
+test_case "a start script is refused where only its host knows a setting"
+# shellcheck disable=SC2016 # The script expands it.
+sed 's/^TIMEOUT=.*/TIMEOUT=$(cat timeout)/' start.sh >late.sh
+gives 2 'late.sh:13: election-timeout: its value is known only' run timeout.lua --server-config late.sh
+sed 's/^mkdir.*/. settings/' start.sh >sourcing.sh
+gives 2 'sourcing.sh:8: found ".", whose effect' run timeout.lua --server-config sourcing.sh
+
+test_case "a unit's optional file is read in any encoding, and must exist"
 printf '[Service]\nEnvironmentFile=-/nowhere/optional.env\nExecStart=/usr/bin/etcd --name a\n' >optional.service
-gives 0 'optional.service:2: .*not read' run --cluster optional.service --seeds 1 --filter 'follower crashes'
+gives 2 'optional.service:2: .*create it empty' run --cluster optional.service --seeds 1
+: >optional.env
+gives 0 held run --cluster optional.service --seeds 1 --filter 'follower crashes'
 echo ETCD_UNSAFE_NO_FSYNC=true | iconv -t UTF-16 >optional.env
 gives 1 unsafe-no-fsync run --cluster optional.service --seeds 1 --filter 'follower crashes'
 

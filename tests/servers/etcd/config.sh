@@ -29,7 +29,8 @@ write_case 'c:await_healthy()
     "backend-batch-interval=50000000ns", "auto-compaction-retention=8", "name=m1" } do
     expect(command:find(flag, 1, true), flag)
   end'
-configured 0 'did not simulate Type, Restart, EnvironmentFile' etcd.service --program cat
+: >etcd.absent
+configured 0 'did not simulate Type, Restart' etcd.service --program cat
 configured 0 'passed the settings as flags' etcd.conf.yml --program cat --server-args --max-wals=3
 { printf '\357\273\277' && sed 's/$/\r/' etcd.env; } >windows.env
 configured 0 'applied heartbeat-interval (line 7), election-timeout (line 8)' windows.env --param members=1 --program cat

@@ -36,7 +36,6 @@ struct etcd_config {
     enum fate fates[ETCD_SETTINGS_MAX];
     json_t *options;
     char *options_text;
-    char hazard[ETCD_HAZARD_TEXT_MAX];
 };
 
 static bool check_is_member(struct etcd_file *file)
@@ -55,9 +54,43 @@ static bool check_is_member(struct etcd_file *file)
     return true;
 }
 
+static bool check_is_known(struct etcd_file *file)
+{
+    for (uint32_t i = 0; file->has_late_variable && i < file->count; i++) {
+        const struct etcd_setting *setting = &file->settings[i];
+        bool is_harmless = etcd_meaning_of(setting->name) == ETCD_HARMLESS;
+        if (etcd_config_is_simulated(setting) && !is_harmless && strstr(setting->value, "${")) {
+            return etcd_file_fail(file, setting->line,
+                                  "%s: its value is known only on the member's host; write that value here",
+                                  setting->name);
+        }
+    }
+    return true;
+}
+
 bool etcd_config_read_member(struct etcd_file *file, const char *path)
 {
-    return etcd_file_read(file, path) && check_is_member(file);
+    return etcd_file_read(file, path) && check_is_member(file) && check_is_known(file);
+}
+
+/* etcd skips a variable or a key of YAML that it does not know, but not a flag. */
+bool etcd_config_check_flags(struct etcd_file *file, bool has_binary)
+{
+    for (const struct etcd_setting *setting = file->settings; setting < file->settings + file->count;
+         setting++) {
+        bool is_flag = (setting->is_flag || setting->has_separate_value) && !setting->is_optional;
+        if (is_flag && !has_binary && etcd_meaning_of(setting->name) == ETCD_UNKNOWN) {
+            return etcd_file_fail(file, setting->line,
+                                  "etcd exits, since no version from 3.4 to 3.7 has the flag --%s",
+                                  setting->name);
+        }
+        bool is_template = strpbrk(setting->value, "$%{<#`") != NULL;
+        if (etcd_config_is_simulated(setting) && !is_template &&
+            etcd_is_malformed_flag(setting->name, setting->value)) {
+            return etcd_file_fail(file, setting->line, "%s: etcd takes only a whole number", setting->name);
+        }
+    }
+    return true;
 }
 
 /* Any YAML parses as etcd's own file, so a file of another program would pass for one with etcd's defaults. */
@@ -269,8 +302,28 @@ static void describe_error(const struct etcd_file *file, const char *path, char 
     (void)snprintf(error, SERVER_ERROR_MAX, "--server-config: %.300s%s: %s", path, line, file->error);
 }
 
+static void note_hazard(struct server *server, const struct etcd_file *file, const char *name)
+{
+    static_assert(sizeof server->hazard == ETCD_HAZARD_TEXT_MAX);
+    if (!server->target.hazard && etcd_next_hazard(file, name, &(uint32_t){0}, server->hazard)) {
+        server->target.hazard = server->hazard;
+    }
+}
+
+/* etcd itself reports any mistake in these arguments, at its start. */
+static void note_hazard_of_arguments(struct server *server)
+{
+    struct etcd_file *file = sim_allocate(sizeof *file);
+    (void)etcd_file_add_command_line(file, 0, server->options.arguments);
+    note_hazard(server, file, "--server-args");
+    free(file);
+}
+
 bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
 {
+    if (server->driver == &etcd_driver) {
+        note_hazard_of_arguments(server);
+    }
     if (!server->options.config) {
         return true;
     }
@@ -289,9 +342,7 @@ bool etcd_config_open(struct server *server, char error[SERVER_ERROR_MAX])
     }
     server->target.configured_members =
         etcd_count_listed(etcd_file_find(&config->file, "initial-cluster")->value);
-    if (etcd_next_hazard(&config->file, server->options.config, &(uint32_t){0}, config->hazard)) {
-        server->target.hazard = config->hazard;
-    }
+    note_hazard(server, &config->file, server->options.config);
     remove_replaced(&config->file);
     config->options_text = json_dumps(config->options, JSON_SORT_KEYS);
     server->target.cluster_defaults = config->options_text;
@@ -364,9 +415,7 @@ static bool take_for_core(const struct etcd_setting *setting, json_t *options, s
         return false;
     }
 
-    if (etcd_is_malformed_flag(setting->name, setting->value)) {
-        list_setting(out->invalid, sizeof out->invalid, setting);
-    } else if (meaning == ETCD_MODELLED) {
+    if (meaning == ETCD_MODELLED && !etcd_is_malformed_flag(setting->name, setting->value)) {
         (void)etcd_option_from_flag(&any_version, setting->name, setting->value, options);
     }
     return true;
@@ -398,6 +447,8 @@ bool etcd_configure_core(const char *path, struct etcd_core_config *out, char er
     bool is_read = etcd_config_read_member(file, path) && configure_core(file, out);
     if (!is_read) {
         describe_error(file, path, error);
+    } else if (!etcd_config_check_flags(file, false)) {
+        describe_error(file, path, out->refusal);
     }
 
     etcd_file_release(file);

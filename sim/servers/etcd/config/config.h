@@ -13,6 +13,9 @@ struct etcd_setting;
 
 /* Reads a file, and refuses that of a proxy. Returns false with the file's error set. */
 bool etcd_config_read_member(struct etcd_file *file, const char *path);
+/* Returns false, with the file's error set, if every version of etcd would refuse a flag or a value. A binary knows its
+ * own flags. */
+bool etcd_config_check_flags(struct etcd_file *file, bool has_binary);
 /* Starts the binary with all of a file's settings. Returns false, with the file's error set, if it exits. */
 bool etcd_config_try(const struct server_binary *binary, struct etcd_file *file);
 /* Whether a simulated member would get the setting. Names, addresses, paths and logging are replaced. */
@@ -49,8 +52,8 @@ const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, co
 struct etcd_core_config {
     char options[2048]; /* For sim_target.cluster_defaults. */
     uint32_t members;
-    char unknown[1024]; /* Lists of settings with their lines; either may be empty. */
-    char invalid[1024];
+    char unknown[1024];                /* The settings that etcd would skip, with their lines; or "". */
+    char refusal[SERVER_ERROR_MAX];    /* Why etcd would not start; or "". */
     char hazard[ETCD_HAZARD_TEXT_MAX]; /* The first, or "". */
 };
 

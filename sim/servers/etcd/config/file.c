@@ -159,7 +159,7 @@ bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previ
     return add(file, line, previous + strspn(previous, "-"), word, FLAG_AND_VALUE) != NULL;
 }
 
-static bool add_command_line(struct etcd_file *file, uint32_t line, const char *text)
+bool etcd_file_add_command_line(struct etcd_file *file, uint32_t line, const char *text)
 {
     struct server_arguments words = {0};
     bool is_good = server_arguments_split(&words, text);
@@ -272,20 +272,6 @@ static bool read_value(struct cursor *cursor, char value[ETCD_VALUE_MAX + 1])
     return !quote;
 }
 
-/* Returns what follows the program's name if that is etcd, or else NULL. */
-static const char *skip_program(const char *text)
-{
-    static const char *const wrappers[] = {"exec", "nohup", "sudo", NULL};
-    static const char *const programs[] = {"etcd", "*/etcd", NULL};
-    char word[ETCD_VALUE_MAX];
-    do {
-        text += strspn(text, BLANKS);
-        (void)snprintf(word, sizeof word, "%.*s", (int)strcspn(text, BLANKS "\r\n"), text);
-        text += strlen(word);
-    } while (etcd_name_matches(word, wrappers));
-    return etcd_name_matches(word, programs) && !strchr(word, '=') ? text : NULL;
-}
-
 /* Without `values`, the file stands alone, and its assignments become settings. */
 static bool parse_environment(struct etcd_file *file, struct cursor cursor, json_t *values)
 {
@@ -296,63 +282,19 @@ static bool parse_environment(struct etcd_file *file, struct cursor cursor, json
         char value[ETCD_VALUE_MAX + 1];
         uint32_t line = cursor.line;
         if (!read_name(&cursor, name)) {
-            return etcd_file_fail(file, line, "expected NAME=VALUE or a comment%s",
-                                  skip_program(cursor.at)
-                                      ? "; save etcd's command line alone, with its variables filled in"
-                                      : "");
+            return etcd_file_fail(file, line, "expected NAME=VALUE or a comment");
         }
         if (!read_value(&cursor, value)) {
             return etcd_file_fail(file, line, "%s: found an unclosed quote", name);
         }
         if (values) {
             (void)json_object_set_new(values, name, json_string_nocheck(value));
-        } else if (!(etcd_name_matches(name, with_flags) ? add_command_line(file, line, value)
+        } else if (!(etcd_name_matches(name, with_flags) ? etcd_file_add_command_line(file, line, value)
                                                          : etcd_file_add_variable(file, line, name, value))) {
             return false;
         }
     }
     return true;
-}
-
-/* --- a command line, alone or as a start script --- */
-
-/* Adds the words of one line. `previous` is the last word so far. A redirection or "&" sets `is_over`. */
-static bool add_command_part(struct etcd_file *file, uint32_t line, const char *text,
-                             char previous[ETCD_VALUE_MAX], bool *is_over)
-{
-    static const char *const endings[] = {">*", "[12&]>*", "&", "|", "#*", NULL};
-    struct server_arguments words = {0};
-    bool is_good =
-        server_arguments_split(&words, text) || etcd_file_fail(file, line, "found an unclosed quote");
-    for (uint32_t i = 0; is_good && i < words.count && !*is_over; i++) {
-        *is_over = etcd_name_matches(words.items[i], endings);
-        is_good = *is_over || etcd_file_add_word(file, line, previous, words.items[i]);
-        (void)snprintf(previous, ETCD_VALUE_MAX, "%s", words.items[i]);
-    }
-    server_arguments_release(&words);
-    return is_good;
-}
-
-static bool parse_command(struct etcd_file *file, struct cursor cursor)
-{
-    char previous[ETCD_VALUE_MAX] = "";
-    bool is_over = false;
-    bool is_good = true;
-    for (bool continues = true; is_good && continues; (void)take(&cursor)) {
-        size_t size = strcspn(cursor.at, "\r\n");
-        continues = size > 0 && cursor.at[size - 1] == '\\';
-        char *text = memcpy(sim_allocate(size + 1), cursor.at, size - continues);
-        is_good = add_command_part(file, cursor.line, text, previous, &is_over);
-        free(text);
-        cursor.at += size;
-    }
-
-    skip_comments(&cursor);
-    return is_good &&
-           (*cursor.at == '\0' ||
-            etcd_file_fail(
-                file, cursor.line,
-                "found a second command, expected one file for each member, with only its command line"));
 }
 
 /* --- any format --- */
@@ -365,16 +307,18 @@ bool etcd_file_parse(struct etcd_file *file, const char *text)
     struct cursor ahead = first;
     bool is_unit = *first.at == '[';
     bool is_environment = *first.at == '\0' || read_name(&ahead, name);
-    if ((is_unit || is_environment) && strlen(text) > ETCD_FILE_BYTES_MAX) {
-        return etcd_file_fail(file, 0, "expected a unit or environment file of at most %d KiB",
+    bool is_yaml = !is_environment && first.at[strcspn(first.at, ":" BLANKS "\r\n")] == ':';
+    bool is_document = is_yaml || strncmp(first.at, "---", strlen("---")) == 0 || *first.at == '{';
+    bool is_script = !is_unit && !is_document && etcd_has_command(text);
+    if ((is_unit || is_environment || is_script) && strlen(text) > ETCD_FILE_BYTES_MAX) {
+        return etcd_file_fail(file, 0, "expected a unit, script or environment file of at most %d KiB",
                               ETCD_FILE_BYTES_MAX >> 10);
     }
     if (is_unit) {
         return etcd_file_parse_unit(file, text);
     }
-    const char *flags = is_environment ? NULL : skip_program(first.at);
-    if (flags) {
-        return parse_command(file, (struct cursor){flags, first.line});
+    if (is_script) {
+        return etcd_file_parse_script(file, text);
     }
     if (!(is_environment ? parse_environment(file, first, NULL) : etcd_file_parse_yaml(file, text))) {
         return false;

@@ -54,11 +54,10 @@ struct etcd_kubernetes {
 
 /* Zero-initialise. */
 struct etcd_file {
-    const char *path;          /* NULL if only text was parsed. */
-    json_t *document;          /* The content of etcd's own YAML file; see document.h. */
-    const char *distribution;  /* Whose file it is, or NULL. */
-    bool has_late_variable;    /* A unit sets it at its start, so it stays in a value as ${NAME}. */
-    uint32_t absent_file_line; /* The line of an optional EnvironmentFile that is missing; or 0. */
+    const char *path;         /* NULL if only text was parsed. */
+    json_t *document;         /* The content of etcd's own YAML file; see document.h. */
+    const char *distribution; /* Whose file it is, or NULL. */
+    bool has_late_variable;   /* A unit or script sets it at its start, so it stays in a value as ${NAME}. */
     struct etcd_kubernetes kubernetes;
     struct etcd_setting settings[ETCD_SETTINGS_MAX];
     uint32_t count;
@@ -89,9 +88,13 @@ bool etcd_file_add_foreign(struct etcd_file *file, uint32_t line, const char *na
 bool etcd_file_add_variable(struct etcd_file *file, uint32_t line, const char *name, const char *value);
 /* Takes a word of a command line. `previous` is the one before it, or "". */
 bool etcd_file_add_word(struct etcd_file *file, uint32_t line, const char *previous, const char *word);
+bool etcd_file_add_command_line(struct etcd_file *file, uint32_t line, const char *text);
 /* Adds the assignments of an environment file to the object `values`. */
 bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *values);
 bool etcd_file_parse_unit(struct etcd_file *file, const char *text);
+/* Whether a line of the text starts etcd. */
+bool etcd_has_command(const char *text);
+bool etcd_file_parse_script(struct etcd_file *file, const char *text);
 bool etcd_file_parse_yaml(struct etcd_file *file, const char *text);
 
 /* ../flags.c: the feature gate that replaces this flag from etcd 3.6 on, or NULL. */

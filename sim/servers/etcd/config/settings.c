@@ -3,6 +3,7 @@
 
 #include "sim/base/affixes.h"
 #include "sim/base/duration.h"
+#include "sim/base/text.h"
 
 #include <fnmatch.h>
 #include <stdio.h>
@@ -72,8 +73,12 @@ bool etcd_next_hazard(const struct etcd_file *file, const char *name, uint32_t *
         const struct etcd_setting *setting = &file->settings[(*slot)++];
         const char *effect = etcd_hazard_of(setting->name, setting->value);
         if (effect && !setting->is_foreign && !setting->is_ignored) {
-            (void)snprintf(out, ETCD_HAZARD_TEXT_MAX, "%.80s:%u: with %.40s, %s", name, setting->line,
-                           setting->name, effect);
+            struct sim_text text = sim_text_in(out, ETCD_HAZARD_TEXT_MAX);
+            sim_text_add(&text, "%.80s", name);
+            if (setting->line > 0) {
+                sim_text_add(&text, ":%u", setting->line);
+            }
+            sim_text_add(&text, ": with %.40s, %s", setting->name, effect);
             return true;
         }
     }

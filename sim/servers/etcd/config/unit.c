@@ -175,7 +175,8 @@ static bool is_text_file(const char *path)
     return is_text;
 }
 
-/* A unit that was copied from its host has its file beside it. */
+/* A unit that was copied from its host has its file beside it. An optional file must exist too, since most hosts keep all
+ * their settings there, and a run with etcd's defaults would pass for one with those. */
 static bool read_environment_file(struct unit *unit, const json_t *item)
 {
     struct etcd_file *file = unit->file;
@@ -188,12 +189,9 @@ static bool read_environment_file(struct unit *unit, const json_t *item)
         (void)snprintf(path, sizeof path, "%s", named);
     }
     if (!file->path || access(path, F_OK) != 0) {
-        if (!is_optional) {
-            return etcd_file_fail(file, line_of(item),
-                                  "EnvironmentFile: found no %.200s; copy it beside the unit", named);
-        }
-        file->absent_file_line = line_of(item);
-        return etcd_file_add_foreign(file, line_of(item), "EnvironmentFile");
+        return etcd_file_fail(file, line_of(item),
+                              "EnvironmentFile: found no %.200s; copy it beside the unit%s", named,
+                              is_optional ? ", or create it empty there if the host has none" : "");
     }
     json_t *values = json_object();
     bool is_good = etcd_file_read_variables(file, path, values);
