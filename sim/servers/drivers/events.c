@@ -154,6 +154,15 @@ void driver_close_scope(struct driver_scope *scope)
     driver_post(scope, last_kind, 0, (struct base_bytes){0});
 }
 
+static void tell_sessions(struct server_node *node, const char *kind)
+{
+    for (struct driver_scope *scope = run_of(node)->scopes; scope; scope = scope->next) {
+        if (!scope->is_closed && scope->session.address == node->address) {
+            driver_post(scope, kind, 0, (struct base_bytes){0});
+        }
+    }
+}
+
 static void start_member(struct server_node *node)
 {
     struct driver_member *member = node->driver_state;
@@ -171,6 +180,7 @@ static void start_member(struct server_node *node)
     member->scope = driver_open_scope(node, "start", node->machine->number);
     member->scope->binary = node->next.binary;
     node->next.binary = NULL;
+    tell_sessions(node, "member_started");
 }
 
 static void end_member(struct server_node *node)
@@ -188,11 +198,7 @@ static void end_member(struct server_node *node)
 
     /* A fuzzer measures no outage, and finds more if its clients move on to the next leader at once. */
     bool is_silent = has_lost_power && !sim_is_fuzzer(node->world);
-    for (struct driver_scope *scope = run_of(node)->scopes; scope; scope = scope->next) {
-        if (!scope->is_closed && scope->session.address == node->address) {
-            driver_post(scope, is_silent ? "member_silent" : "member_ended", 0, (struct base_bytes){0});
-        }
-    }
+    tell_sessions(node, is_silent ? "member_silent" : "member_ended");
 }
 
 /* In a first boot, m1 has served before such a member starts, whether or not a poll has found m1 ready yet. */

@@ -790,9 +790,6 @@ function events.start(scope, id)
   scope.cluster = native.cluster(id)
   scope.member, scope.leader, scope.term, running[id] = id, 0, 0, scope
   tasks.spawn(scope, run_member)
-  for _, session in pairs(scopes) do
-    if session.is_silent and session.member == id then end_session(session) end
-  end
 end
 
 -- A line feeds the checkers and m.commit. Who leads stays a matter of the polls, which also show that a member serves.
@@ -840,6 +837,10 @@ events.member_ended = end_session
 
 -- A machine without power tells its clients nothing, so each learns of it from a timeout, or from the member's restart.
 function events.member_silent(scope) scope.is_silent = true end
+
+function events.member_started(scope)
+  if scope.is_silent then end_session(scope) end
+end
 
 ---The key would otherwise outlive its lease, and the server would be blamed.
 local function check_attachment()
