@@ -29,9 +29,13 @@ fn answers() {
     assert_eq!(NODE.lock().unwrap().1, 0);
 }
 END
-    for level in 0 2; do
-        test_case "the race is reduced to its line, at opt-level $level"
-        rustc --test -g -C opt-level=$level stop.rs
+    for pair in 0:5 2:6; do
+        test_case "a delay at the line of the race exposes it, at opt-level ${pair%:*}"
+        rustc --test -g -C opt-level="${pair%:*}" stop.rs
+        gives 1 '^answers fails in ' test --hold "stop.rs:${pair#*:}=2ms" --seeds 10 --jobs 1 -- ./stop
+        [ "${FAULTLINE_DEEP:-}" = 1 ] || continue
+
+        test_case "the search reduces the race to its line, at opt-level ${pair%:*}"
         gives 1 '^answers fails in [0-9]* of [0-9]* seeds\?\. Seed [0-9]* needs one delay:' test --seeds 6..100 --fail-fast --jobs 1 -- ./stop
         has '^  [0-9.]* ms at stop.rs:[4-6], in .*propose'
     done
