@@ -9,6 +9,7 @@
 
 enum { REPORT_FILES_MAX = 3 };
 
+struct report_figures;
 struct report_trend;
 
 /* Names of the files to write; NULL: not asked for. */
@@ -26,6 +27,7 @@ struct report_files {
     bool tap; /* To standard output. */
     const struct report_trend *trend; /* What has changed since earlier campaigns, for the page; NULL: none. */
     const struct campaign *model; /* The same campaign on the built-in core, for the page; or NULL. */
+    const struct report_figures *figures; /* The folder of a sweep, which gets a page of its own; or NULL. */
     struct report_annotation annotation;
 };
 

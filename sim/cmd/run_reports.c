@@ -130,6 +130,7 @@ static bool write_reports(struct run *run, const struct campaign *campaign)
             report_db_put_events(run->db, &campaign->tallies[i]);
         }
     }
+    run->files.figures = run->figures;
     uint32_t count = report_write(&run->files, campaign, failed);
     for (uint32_t i = 0; i < count; i++) {
         (void)report_write_error(run->command->name, failed[i], errno);
