@@ -37,7 +37,7 @@ static void log_result(lua_State *lua, const struct script_wait *wait)
 
     char output[SIM_CALL_TEXT];
     sim_quoted_text(outputs[shows_errors], output);
-    script_line_log_reply(script_state_of(lua)->run->lines, has_failed, "c:exec ← status %d, %s",
+    script_line_log_reply(script_state_of(lua)->run->lines, 0, has_failed, "c:exec ← status %d, %s",
                           (int)wait->number, output);
 }
 

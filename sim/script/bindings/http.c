@@ -67,7 +67,7 @@ static void log_response(lua_State *lua, const struct script_wait *wait)
 
     char body[SIM_CALL_TEXT];
     sim_quoted_text(parts[PART_BODY], body);
-    script_line_log_reply(log, wait->number >= 400, "%.10s %.100s ← %u, %s", lua_tostring(lua, 2),
+    script_line_log_reply(log, 0, wait->number >= 400, "%.10s %.100s ← %u, %s", lua_tostring(lua, 2),
                           lua_tostring(lua, 3), (unsigned)wait->number, body);
 }
 

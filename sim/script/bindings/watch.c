@@ -79,9 +79,9 @@ static void log_beginning(const struct watch *watch)
     sim_call_text(&watch->request, text);
     uint32_t member = script_line_log_sender(run->lines, watch->client);
     if (!sim_client_watch_has_begun(run->world, watch->client, watch->number)) {
-        script_line_log_reply(run->lines, true, "%s ← no member has answered yet", text);
+        script_line_log_reply(run->lines, watch->client, true, "%s ← no member has answered yet", text);
     } else if (member != 0) {
-        script_line_log_reply(run->lines, false, "%s ← ok, from m%u", text, (unsigned)member);
+        script_line_log_reply(run->lines, watch->client, false, "%s ← ok, from m%u", text, (unsigned)member);
     }
 }
 
@@ -217,7 +217,7 @@ static void log_event(const struct watch *watch, const struct kv_event *event)
                                                .value = event->record.value}};
     char text[SIM_CALL_TEXT];
     sim_call_text(&change, text);
-    script_line_log_reply(watch->run->lines, false, "watch:next ← %s, revision %lld", text,
+    script_line_log_reply(watch->run->lines, watch->client, false, "watch:next ← %s, revision %lld", text,
                           (long long)event->record.mod_revision);
 }
 

@@ -532,8 +532,10 @@ void script_line_log_add_reply(struct script_line_log *log, uint32_t client, boo
     (void)add_step(log, reply);
 }
 
-void script_line_log_reply(struct script_line_log *log, bool is_error, const char *format, ...)
+void script_line_log_reply(struct script_line_log *log, sim_machine_number client, bool is_error,
+                           const char *format, ...)
 {
+    (void)client;
     if (!log || !log->has_steps) {
         return;
     }
@@ -557,7 +559,7 @@ void script_line_log_error(struct script_line_log *log, const char *call, const 
     bool has_own_row = lock && lock->verb != SCRIPT_ELECT;
     log->returned_error_ns = sim_world_now(log->run->world);
     if (!has_own_row && log->last_error_ns != log->returned_error_ns) {
-        script_line_log_reply(log, true, "%s ← %s", call, code);
+        script_line_log_reply(log, 0, true, "%s ← %s", call, code);
     }
 }
 

@@ -31,8 +31,9 @@ void script_line_log_member(struct script_line_log *log, sim_machine_number memb
 void script_line_log_load(struct script_line_log *log, const struct sim_load *load);
 /* The task's function is at the bottom of its stack. */
 void script_line_log_spawn(struct script_line_log *log, const struct script_task *task);
-void script_line_log_reply(struct script_line_log *log, bool is_error, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+/* `client` is 0 if the reply is to none. */
+void script_line_log_reply(struct script_line_log *log, sim_machine_number client, bool is_error,
+                           const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* A call returns an error. That gets a step unless an event has just shown it. */
 void script_line_log_error(struct script_line_log *log, const char *call, const char *code);
 
