@@ -27,6 +27,8 @@ bool check_operations_read(struct check *check, uint64_t now, const struct check
 /* Checks each history that has unchecked operations. */
 void check_operations_last_pass(struct check *check);
 void check_operations_end(struct check *check, uint64_t now);
+/* Withholds the verdict if a restore or a forced restart has kept a workload from its final check. */
+void check_operations_require_one_history(struct check *check);
 void check_operations_free(struct check *check);
 
 /* One line of the account of a violation: a transaction that takes part, or why it precedes the next. */

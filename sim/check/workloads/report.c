@@ -224,6 +224,19 @@ void check_operations_end(struct check *check, uint64_t now)
     }
 }
 
+void check_operations_require_one_history(struct check *check)
+{
+    for (int i = 0; check->workloads && i < CHECK_WORKLOAD_COUNT && !check->inconclusive; i++) {
+        enum check_workload kind = (enum check_workload)i;
+        if (check->workloads->all[kind].txns &&
+            check_workload_exemption(check, kind) == CHECK_EXEMPT_NEW_HISTORY) {
+            check->inconclusive =
+                "a workload's checker cannot follow a restore or forced restart; test that with "
+                "keys, or turn the checker off";
+        }
+    }
+}
+
 bool check_operations_take_line(struct check *check, struct check_anomaly_line *out)
 {
     struct check_workloads *workloads = check->workloads;

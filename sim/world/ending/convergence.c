@@ -4,11 +4,13 @@
 #include "core/raft/id_set.h"
 #include "sim/check/client/other_clients.h"
 #include "sim/check/liveness/electability.h"
+#include "sim/check/workloads/operations.h"
 #include "sim/world/target/hooks.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/client/values.h"
 #include "sim/world/ending/each_member.h"
 #include "sim/world/ending/evidence/configurations.h"
+#include "sim/world/ending/evidence/intent.h"
 #include "sim/world/ending/evidence/state.h"
 #include "sim/world/ending/give_up.h"
 #include "sim/world/ending/rules/final_write.h"
@@ -273,6 +275,9 @@ void sim_clusters_compare(struct sim_world *world, const struct ending_clusters 
         sim_served_lost_quorum(world);
     }
     check_end(world->check, world->now_ns);
+    if (!sim_is_fuzzer(world)) { /* A fuzzer's workloads end before its restore, and a key tests that. */
+        check_operations_require_one_history(world->check);
+    }
 }
 
 bool sim_needs_final_reads(const struct sim_world *world)

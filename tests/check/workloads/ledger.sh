@@ -71,6 +71,10 @@ down='for _, m in ipairs(c:members()) do m:crash() end'
 runs 1 'isolation: G2-item' "$skew; c[1]:crash(); c[1]:restart()" 'tolerance = "lossy",'
 runs 1 'isolation: G2-item' "$skew; local backup = c:backup(c[1]); $down; c:restore(backup)"
 runs 1 'isolation: G2-item' "$skew; $down; c:force_new_cluster(c[1])"
+# A restore could lose any transaction unnoticed.
+restored="c:await_healthy(); c:client():transact { { 'append', 1, 1 } }; local backup = c:backup(c[1]); $down; c:restore(backup)"
+runs 3 'cannot follow a restore' "$restored"
+runs 0 '1 held' "$restored" 'checks = { isolation = false },'
 # After the restart, it is exempt.
 runs 0 'operations after a restart are unchecked' "c:await_healthy(); c[1]:crash(); c[1]:restart(); $skew" 'tolerance = "lossy",'
 
