@@ -544,6 +544,19 @@ static struct sim_stall *stall_new(struct sim_world *world, struct sim_link *lin
     return stall;
 }
 
+/* Once a cut has healed, the reader's next keepalive probe is answered. The connection then survives, although its
+ * data still waits for the retransmission timer. */
+static void answer_keepalive(const struct sim_world *world, struct sim_stall *stall)
+{
+    bool has_probe_left = world->now_ns < stall->progress_ns + KEEPALIVE_NS - SIM_KEEPALIVE_INTERVAL_NS;
+    bool passes = stall->receiver->is_powered && !is_cut_either_way(stall->sender, stall->receiver) &&
+                  !stall->link->is_held && sim_options_of(world, stall->link)->loss_ppm < 1000000;
+    if (sim_retransmission_is_on(world) && sim_silence_limit_ns(world, stall->link) == KEEPALIVE_NS &&
+        has_probe_left && passes) {
+        stall->progress_ns = world->now_ns;
+    }
+}
+
 /* Also frees those of closed connections, whose frames would occupy the link's queue and window. */
 static struct sim_stall *find_stall(struct sim_world *world, struct sim_link *link,
                                     const struct sim_frame *frame)
@@ -552,6 +565,7 @@ static struct sim_stall *find_stall(struct sim_world *world, struct sim_link *li
     struct sim_stall *next = NULL;
     for (struct sim_stall *stall = link->stalls; stall; stall = next) {
         next = stall->next;
+        answer_keepalive(world, stall);
         if (is_closed(stall)) {
             abandon(world, stall);
         } else if (stall->connection == frame->connection && stall->is_bulk == is_bulk(world, link, frame)) {

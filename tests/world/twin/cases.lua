@@ -252,3 +252,18 @@ since_3_5 "a renewal waits for its member's store commit" { seeds = 1,
   end,
   expect = { { of = "renewal_time", stat = "max", min = 4*s, max = 6*s } },
 }
+
+since_3_5 "a connection that survives a long cut waits for its retransmission" { seeds = 1,
+  run = function(c)
+    local leader, followers = with_followers(c)
+    c:load { endpoints = leader, rate = 5, mix = { put = 1 } }
+    sleep(1*s)
+    c:isolate(followers[1])
+    sleep(130*s)
+    c:heal()
+    local healed, commit = now(), leader.commit
+    eventually(function() return followers[1].commit >= commit end, { within = 2*min })
+    record("catch_up_time", now() - healed)
+  end,
+  expect = { { of = "catch_up_time", stat = "median", min = 70*s, max = 100*s } },
+}
