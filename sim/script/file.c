@@ -397,7 +397,7 @@ static int begin_define(lua_State *lua, bool is_experiment)
         script_error(lua, "\"%s\": expected {…} after the name in the previous declaration",
                      reading->open_name);
     }
-    if (reading) {
+    if (reading && reading->adding) { /* Each run declares all scenarios again, which must cost little. */
         struct script_place place = {.line = 0};
         (void)script_where(lua, &place, NULL);
         reading->open_line = place.line;
