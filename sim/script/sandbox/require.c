@@ -61,13 +61,26 @@ static struct script_source *add_module(struct script_sources *sources, const ch
     return script_source_add(sources, path, name, error);
 }
 
+/* Most texts require their modules at the top, and the rest need not be scanned. */
+static size_t end_of_last_require(struct base_bytes text)
+{
+    static const char word[] = "require";
+    for (size_t end = text.size; end >= sizeof word - 1; end--) {
+        bool is_word_end = text.data[end - 1] == 'e' && (end == text.size || text.data[end] < 'a');
+        if (is_word_end && memcmp(text.data + end - (sizeof word - 1), word, sizeof word - 1) == 0) {
+            return end;
+        }
+    }
+    return 0;
+}
+
 void script_require_ahead(struct script_sources *sources)
 {
     for (uint32_t i = 0; i < sources->count; i++) {
         struct script_scanner scanner;
         script_scanner_init(&scanner, base_buffer_view(&sources->items[i].text));
-        for (struct script_token token = script_scan(&scanner); token.kind != SCRIPT_TOKEN_END;
-             token = script_scan(&scanner)) {
+        size_t end = end_of_last_require(scanner.text);
+        for (struct script_token token = script_scan(&scanner); token.start < end; token = script_scan(&scanner)) {
             if (!script_token_is(&token, "require")) {
                 continue;
             }
