@@ -38,7 +38,8 @@ end
 ---@return faultline.member?
 local function replace(c)
   local m = choose(c:members())
-  if m.alive and c:remove_member(m) then
+  local has_joined = m.alive and m.member_id -- One of seven founders probes its peers for seconds.
+  if has_joined and c:remove_member(m) then
     eventually(function() return not m.alive end, { within = 1*min })
     c:add_member {}
     return m
