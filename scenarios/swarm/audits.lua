@@ -31,7 +31,7 @@ function audits.run(c, steps)
   for name in param("audit", steps):gmatch "[^,]+" do
     if name ~= "none" then table.insert(list, name) end
   end
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.alive and m.role ~= "learner" then table.insert(running, m) end
   end
   if #list == 0 or #running == 0 then return true end

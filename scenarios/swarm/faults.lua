@@ -15,7 +15,7 @@ faults.retired = {}
 
 local function live(c)
   local all = {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.alive and not m.paused then all[#all + 1] = m end
   end
   return all
@@ -100,7 +100,7 @@ end
 ---@return faultline.member?
 function faults.damage_victim(c, kind, preferred)
   if preferred and c:tolerates(kind, { on = preferred, requested = true }) then return preferred end
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if c:tolerates(kind, { on = m, requested = true }) then return m end
   end
 end
@@ -151,7 +151,7 @@ end
 
 function kinds.partition(swarm)
   local c = swarm.c
-  local order = shuffle(c:members())
+  local order = shuffle(c:members { removed = true })
   local size = random(1, math.max(1, #order - 1))
   local left, right = {}, {}
   for i, m in ipairs(order) do
@@ -169,7 +169,7 @@ function kinds.isolate(swarm, m) return inject(swarm, "isolate", { on = m }) end
 
 function kinds.cut(swarm)
   local c = swarm.c
-  local ends = shuffle(c:members())
+  local ends = shuffle(c:members { removed = true })
   if #ends > 1 then return inject(swarm, "cut", { on = ends[1], to = ends[2] }) end
 end
 
@@ -177,7 +177,7 @@ end
 function kinds.hold(swarm, m)
   local c = swarm.c
   local others = {}
-  for _, other in ipairs(c:members()) do
+  for _, other in ipairs(c:members { removed = true }) do
     if other ~= m and random(2) == 1 then others[#others + 1] = other end
   end
   return inject(swarm, "delay", { on = m, to = others })
@@ -192,7 +192,7 @@ end
 function kinds.late(swarm, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local others = {}
-  for _, other in ipairs(c:members()) do
+  for _, other in ipairs(c:members { removed = true }) do
     if other ~= m and random(2) == 1 then others[#others + 1] = other end
   end
   return inject(swarm, "late", { on = m, to = others, latency = { E, 3 * E } })
@@ -221,7 +221,7 @@ end
 -- What it receives is late, by another amount from each peer.
 function kinds.lag(swarm, m)
   local undos = {}
-  for i, other in ipairs(setup.others(swarm.c:members(), m)) do
+  for i, other in ipairs(setup.others(swarm.c:members { removed = true }, m)) do
     undos[i] = inject(swarm, "late", { on = other, to = m, latency = random(1.0, 4.0) * swarm.world.cluster.election })
   end
   return faults.together(undos)
@@ -245,7 +245,7 @@ end
 
 function kinds.compact(swarm)
   spawn(function()
-    local revision = choose(swarm.c:members()).revision
+    local revision = choose(swarm.c:members { removed = true }).revision
     if revision > 2 then swarm.c:client { timeout = 5*s }:compact(random(revision - 1)) end
   end)
 end
@@ -273,7 +273,7 @@ function kinds.client(swarm, _, length)
       cli:resume()
     end
   elseif how == 3 then
-    return inject(swarm, "cut", { on = cli, to = choose(swarm.c:members()) })
+    return inject(swarm, "cut", { on = cli, to = choose(swarm.c:members { removed = true }) })
   else
     cli:clock { jump = length - 1*s }
   end
@@ -499,7 +499,7 @@ function faults.rest(swarm)
   setup.set_network(swarm, { latency = { cluster.election / 2000, cluster.election / 400 } })
   sleep(3 * cluster.election + 2 * cluster.election_spread + 6*s)
   for _ = 1, random(3, 10) do
-    local m = choose(c:members())
+    local m = choose(c:members { removed = true })
     if m.alive and m.role ~= "learner" then
       c:client { endpoints = m, timeout = 2*s }:put("lull", tostring(now()))
     end
@@ -511,7 +511,7 @@ end
 
 -- Whoever was let in meanwhile and found nobody to ask may be needed for a quorum: its operator starts it again.
 local function ask_again(c)
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if not m.alive and asks_again(m) then m:restart() end
   end
 end
@@ -555,7 +555,7 @@ function faults.heal(swarm)
     if swarm.paused[cli.id] then cli:resume() end
   end
   swarm.paused = {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.paused then m:resume() end
     if not m.alive then restart(m)() end
     m:slow(1)

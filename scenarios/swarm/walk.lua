@@ -78,7 +78,7 @@ local steps = {}
 ---@type fun(c: faultline.cluster): faultline.member[]
 local function running(c)
   local list = {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.alive then table.insert(list, m) end
   end
   return list
@@ -137,7 +137,7 @@ end
 
 for _, kind in ipairs { "cut", "delay" } do
   steps[kind] = function(walk, m)
-    local peers = setup.others(walk.c:members(), m)
+    local peers = setup.others(walk.c:members { removed = true }, m)
     if #peers == 0 then return end
     local ends = shuffle { m, random(2) == 1 and peers or choose(peers) }
     inject(walk, kind, { on = ends[1], to = ends[2] })
@@ -257,7 +257,7 @@ end
 ---@type fun(walk: swarm.walk): faultline.member[]
 local function remaining_voters(walk)
   local voters = {}
-  for _, m in ipairs(walk.c:members()) do
+  for _, m in ipairs(walk.c:members { removed = true }) do
     if walk.is_voter[m] and not walk.is_leaving[m] then table.insert(voters, m) end
   end
   return voters

@@ -12,7 +12,7 @@ local SETTLING_TIME = 6*s
 ---@return faultline.member[]? voters nil unless every listed member is a running voter
 local function healthy_voters(c)
   local running, voters = {}, {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.alive and m.member_id then running[m.member_id] = m end
   end
   for _, listed in ipairs(c:client { timeout = 3*s }:members() or {}) do
@@ -79,7 +79,7 @@ end
 ---@return faultline.member[]
 function administration.learners(c)
   local list = {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.role == "learner" then list[#list + 1] = m end
   end
   return list

@@ -66,7 +66,7 @@ function configurations.compare(c, lister, members)
   for _, listed in ipairs(members) do is_listed[listed.id] = true end
   configurations.follow(c)
 
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.alive and is_listed[m.member_id] and in_use[m] and in_use[m] ~= expected then
       return "Raft's configuration is the member list",
         ("that %s uses %s, but %s lists %s"):format(m.name, in_use[m], lister.name, expected)

@@ -27,7 +27,7 @@ function endings.restart(swarm)
   sleep(500*ms)
   local old = swarm.c:leader()
   local term = old and old.term
-  for _, m in ipairs(swarm.c:members()) do
+  for _, m in ipairs(swarm.c:members { removed = true }) do
     if m.alive then
       m:crash()
       m:restart()

@@ -26,7 +26,7 @@ end
 -- Reads from every running voter, and writes through one.
 function traffic:send_round()
   local clients = {}
-  for _, m in ipairs(self.c:members()) do
+  for _, m in ipairs(self.c:members { removed = true }) do
     if m.alive and m.role ~= "learner" then table.insert(clients, self:client_of(m)) end
   end
 

@@ -55,7 +55,7 @@ function compound.uncommitted_tail(swarm)
   end)
   return function()
     reconnect()
-    compound.revive(c:members())
+    compound.revive(c:members { removed = true })
   end
 end
 
@@ -105,7 +105,7 @@ function compound.crash_during_snapshot(swarm, m)
     at("after:receive SnapshotChunk", { member = m, nth = random(2) }, function()
       if swarm.round ~= round then return end
       if random(2) == 1 then m:disk { stall = random(1.0, 4.0) * E } end
-      for _, other in ipairs(c:members()) do
+      for _, other in ipairs(c:members { removed = true }) do
         if other ~= m and other.alive and not other.paused and random(4) > 1 then
           other:crash()
           crashed[#crashed + 1] = other
@@ -205,7 +205,7 @@ local responses = { "MsgAppResp", "MsgHeartbeatResp", "MsgVoteResp", "MsgPreVote
 ---@return fun()
 function compound.late_responses(swarm, m)
   local E, kind, undos = swarm.world.cluster.election, choose(responses), {}
-  for _, other in ipairs(swarm.c:members()) do
+  for _, other in ipairs(swarm.c:members { removed = true }) do
     if other ~= m then undos[#undos + 1] = compound.delay_messages(swarm, m, other, kind, { 0, 4 * E }) end
   end
   return function()

@@ -71,11 +71,11 @@ episodes.comeback = {
 episodes.late_founder = {
   needs = "bootstrap", sizes = { 3, 3, 5 }, cluster = { max_message = 1 },
   start = function(c)
-    local dispensable = sides.dispensable(c, c:members())
+    local dispensable = sides.dispensable(c, c:members { removed = true })
     local has_spare = #dispensable > 0 -- Otherwise the others cannot found the cluster alone, so all start together.
-    local late, is_over = choose(has_spare and dispensable or c:members()), false
+    local late, is_over = choose(has_spare and dispensable or c:members { removed = true }), false
     if has_spare then
-      local others = setup.others(c:members(), late)
+      local others = setup.others(c:members { removed = true }, late)
       c:bootstrap { only = others, member = { [late.id] = { state = "existing" } } }
       c:client { endpoints = others, timeout = 10 * E }:put("k", "founded")
     else
@@ -113,7 +113,7 @@ episodes.forced_restart = {
     on:patient_client(on.leader):grant(TTL)
     sleep(SYNC_TIME)
     at(choose { "after:sync", "after:apply ConfChange" }, { member = survivor, nth = 1 }, function()
-      if is_requesting then stage.kill(c:members()) end
+      if is_requesting then stage.kill(c:members { removed = true }) end
     end)
     spawn(function()
       request_change(c, on:voters())
@@ -121,8 +121,8 @@ episodes.forced_restart = {
     end)
     while is_requesting do sleep(E) end
 
-    stage.kill(c:members())
-    for _, m in ipairs(setup.others(c:members(), survivor)) do m:wipe() end
+    stage.kill(c:members { removed = true })
+    for _, m in ipairs(setup.others(c:members { removed = true }, survivor)) do m:wipe() end
     expect(c:force_new_cluster(survivor), "the survivor forms a new cluster")
     sleep(2 * TTL)
     expect(#(on:patient_client(survivor):members() or {}) == 1, "the survivor serves alone")
@@ -141,8 +141,8 @@ episodes.recovery = {
     sleep(SYNC_TIME)
 
     local backup = offers("backup") and random(2) == 1 and c:backup(source)
-    stage.kill(c:members())
-    for _, m in ipairs(setup.others(c:members(), source)) do m:wipe() end
+    stage.kill(c:members { removed = true })
+    for _, m in ipairs(setup.others(c:members { removed = true }, source)) do m:wipe() end
     if backup then expect(c:restore(backup)) else expect(c:force_new_cluster(source)) end
 
     client = on:patient_client(c:await_leader())

@@ -315,7 +315,7 @@ all.changed_cluster = {
   state = "a member returned to a leader that it had never known", voters = 3,
   applies = function(on) return on.owns_cluster end,
   run = function(on, change)
-    local known = setup.others(on.c:members())
+    local known = setup.others(on.c:members { removed = true })
     on.grows = true
     miss(on, change)
     if on.swarm.world.cluster.catchup_entries then drop_log(on) end
@@ -398,10 +398,10 @@ end
 -- The other members are lost for good, and the member has all that they had.
 ---@param on swarm.path_state
 local function lose_cluster(on)
-  for _, m in ipairs(on.c:members()) do
+  for _, m in ipairs(on.c:members { removed = true }) do
     if m.alive then m:crash() end
   end
-  on:forget_clients(on.c:members())
+  on:forget_clients(on.c:members { removed = true })
   on.voters, on.is_new_member, on.keeper = { on.m }, true, on.keeper == on.m and on.m or nil
   if on.data.members then on.data.members.absent = nil end
 end

@@ -92,7 +92,7 @@ end
 ---@return faultline.member[]
 local function destroy_quorum(c, world)
   local survivors, lost, kept = {}, {}, random(0, c:spare(world.cluster.members))
-  for _, m in ipairs(shuffle(c:members())) do
+  for _, m in ipairs(shuffle(c:members { removed = true })) do
     local is_learner = m.role == "learner"
     if is_learner and random(2) == 1 or not is_learner and kept > 0 then
       if not is_learner then kept = kept - 1 end
@@ -241,7 +241,7 @@ function disaster.run(c, world)
     c:change_members { learners = 1, start = false } -- A forced cluster must replay this joint change.
   end
   local ids = {}
-  for _, m in ipairs(c:members()) do ids[#ids + 1] = m.member_id end
+  for _, m in ipairs(c:members { removed = true }) do ids[#ids + 1] = m.member_id end
   swarm.has_recovered = true -- A member that is still stopping must not restart on its wiped disk.
   local survivors = destroy_quorum(c, world)
   local is_forced = #survivors > 0 and random(2) == 1

@@ -30,7 +30,7 @@ end
 ---@return faultline.member[]
 local function in_service(c)
   local list = {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if not faults.retired[m.name] then list[#list + 1] = m end
   end
   return list
@@ -89,12 +89,12 @@ function endings.restore(c, survivor)
     backup = c:backup(survivor)
     return backup
   end, { every = E })
-  stage.kill(c:members())
+  stage.kill(c:members { removed = true })
   expect(c:restore(backup, { members = in_service(c) }), "the restored cluster serves")
 end
 
 function endings.force_new_cluster(c, survivor)
-  for _, m in ipairs(setup.others(c:members(), survivor)) do
+  for _, m in ipairs(setup.others(c:members { removed = true }, survivor)) do
     stage.kill { m }
     m:wipe()
   end

@@ -88,7 +88,7 @@ local strikes = {
   hold = {
     needs = { "hold", "isolate" },
     act = function(on, m)
-      local peers = setup.others(on.c:members(), m)
+      local peers = setup.others(on.c:members { removed = true }, m)
       if random(2) == 1 then on.c:hold(m, peers) else on.c:hold(peers, m) end
     end,
   },
@@ -506,7 +506,7 @@ function round:found_cluster(begin)
   faults.heal(self.swarm)
   self.swarm.is_stuck = not operator.recovers(c)
   if self.swarm.is_stuck then return end
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     self.clients[m.name] = c:client { endpoints = m, timeout = E, reconnect = 1*s }
   end
   self.leader = c:leader()
@@ -516,7 +516,7 @@ end
 all.bootstrap = {
   applies = function() return offers("bootstrap") end, rounds = 3, is_new_cluster = true,
   run = function(on)
-    for _, m in ipairs(on.c:members()) do
+    for _, m in ipairs(on.c:members { removed = true }) do
       if m.alive then m:crash() end
       m:wipe()
     end
@@ -532,10 +532,10 @@ all.restore = {
     local verify = operator.write_last(c, on.leader)
     local backup = c:backup(on.leader)
     if not backup then return end
-    for _, m in ipairs(c:members()) do on:kill(m) end
+    for _, m in ipairs(c:members { removed = true }) do on:kill(m) end
     local victim = on:found_cluster(function()
       spawn(function()
-        c:restore(backup, { members = c:members(), within = 60 * E })
+        c:restore(backup, { members = c:members { removed = true }, within = 60 * E })
         is_over = true
       end)
     end)
@@ -598,7 +598,7 @@ function recoveries.run(swarm, name, round_count)
 
   local function leader() return c:leader() or operator.in_service(c)[1] end
   if not recovery.is_new_cluster then
-    swarm.kinds = swarm.kinds or passage.make(swarm, { voters = c:members(), via = leader() })
+    swarm.kinds = swarm.kinds or passage.make(swarm, { voters = c:members { removed = true }, via = leader() })
     passage.change(swarm.kinds, leader())
   end
 
@@ -631,7 +631,7 @@ function recoveries.run(swarm, name, round_count)
   end
 
   if swarm.kinds and not swarm.is_stuck then -- The last victim often leads by now.
-    swarm.kinds:forget_clients(c:members())
+    swarm.kinds:forget_clients(c:members { removed = true })
     passage.use(swarm.kinds, leader())
   end
   return true

@@ -49,7 +49,7 @@ function roster:serve(members)
   if self.is_stuck then return end
   if quorums.apply(self.c) then
     self.is_stuck = not self.quorums:serve(members, { lose = true })
-    self.c:turn(self.c:members(), { steps = 0, lose = true })
+    self.c:turn(self.c:members { removed = true }, { steps = 0, lose = true })
   else
     self.is_stuck = not operator.recovers(self.c)
   end
@@ -167,7 +167,7 @@ end
 function roster:write_on_both_sides(near, far)
   self.c:partition(near, far)
   for _ = 1, SPLIT_ELECTIONS do
-    for _, m in ipairs(self.c:members()) do
+    for _, m in ipairs(self.c:members { removed = true }) do
       if m.alive then
         self.quorums:offer(m, 1)
         self.quorums:send(m, "get", self.quorums.keys[math.max(#self.quorums.keys - #self.voters, 1)] or "once1")
@@ -191,7 +191,7 @@ end
 function roster:test_quorum_of(first)
   if self.is_stuck then return end
   local quorum = self:quorum_with(first)
-  local rest = setup.others(self.c:members(), table.unpack(quorum))
+  local rest = setup.others(self.c:members { removed = true }, table.unpack(quorum))
   self:write_on_both_sides(quorum, rest)
   self:serve(quorum)
 end

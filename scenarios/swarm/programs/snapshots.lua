@@ -106,7 +106,7 @@ end
 ---@param on swarm.snapshot_cluster
 ---@param victim faultline.member
 local function write_without(on, victim)
-  local members = setup.others(on.c:members(), victim)
+  local members = setup.others(on.c:members { removed = true }, victim)
   on.c:turn(members, { steps = 0, lose = true })
   compound.revive(members)
   on:allow_catch_up(members)
@@ -138,8 +138,8 @@ end
 ---@param on swarm.snapshot_cluster
 local function cut_power_after_compaction(on)
   on:end_absences()
-  compound.revive(on.c:members())
-  on:require_service(on.c:members())
+  compound.revive(on.c:members { removed = true })
+  on:require_service(on.c:members { removed = true })
   if on.is_stuck then return end
 
   on:leave_minority_behind()
@@ -238,7 +238,7 @@ local function depose_with_tail(on)
   on:catch_up()
   if on.is_stuck then return end
 
-  on.holders = on.c:members()
+  on.holders = on.c:members { removed = true }
   local leader = on:source()
   on:leave_behind({ leader, table.unpack(on:draw_minority(), 2) }, "isolate")
   on.quorums:offer(leader, (on.margin or on.MARGIN_MIN) + TAIL_EXCESS)
@@ -259,7 +259,7 @@ local function interrupt_catch_up(on)
 
   local members, victim = on:catch_up_quorum(on:source()), on.behind[1]
   on:wake()
-  local near, far = setup.others(members, victim), setup.others(on.c:members(), table.unpack(members))
+  local near, far = setup.others(members, victim), setup.others(on.c:members { removed = true }, table.unpack(members))
   local others = interruptions[name](on, members) and join(far, near) or join(near, far)
   depend_on(on, victim, others, choose_evenly("restart after " .. name, { true, false }))
 end
@@ -303,7 +303,7 @@ end
 -- This needs no sign of a compaction, so it also meets one that happens in memory or within a file.
 ---@param on swarm.snapshot_cluster
 local function read_after_each_write(on)
-  local members = on.interval and on.holders or on.c:members()
+  local members = on.interval and on.holders or on.c:members { removed = true }
   local count = on.FEW_WRITES
   if on.interval then count = math.min(count, 2 * on.interval) end
   for _ = 1, count do
@@ -315,7 +315,7 @@ local function read_after_each_write(on)
 
   sleep(on.TIMER_MAX)
   on:require_read(members)
-  if on.has_spare then on.c:turn(on.c:members(), { steps = 0 }) end
+  if on.has_spare then on.c:turn(on.c:members { removed = true }, { steps = 0 }) end
 end
 
 -- --- the scenario ---
@@ -399,7 +399,7 @@ local function run(c, world, sizes)
   end
   if not on.is_stuck then passage.use(on.kinds, on.quorums.leader) end
   if not on.has_spare then -- No other member can take over, so one must return with all that it had.
-    c:inject(c:tolerates("crash") and "crash" or "pause", { on = choose(c:members()) })
+    c:inject(c:tolerates("crash") and "crash" or "pause", { on = choose(c:members { removed = true }) })
     sleep(E)
   end
   faults.heal(swarm)

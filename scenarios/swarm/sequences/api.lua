@@ -215,7 +215,7 @@ end
 local function member_lifecycle(swarm, _, m)
   if not setup.may_change(swarm, "change") then return false end
   local c, cluster = swarm.c, swarm.world.cluster
-  if #setup.voters(c) ~= #c:members() then return false end
+  if #setup.voters(c) ~= #c:members { removed = true } then return false end
   with_checks(swarm, m, function(check)
     local away = shuffle(setup.others(c:minority(), m))[1] -- One failed member must not prevent a join.
     if away then away:crash() end

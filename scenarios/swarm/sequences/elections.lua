@@ -58,7 +58,7 @@ local function minority_leader(swarm, leader)
     for _ = 1, random(0, cluster.max_learners) do c:add_member { learner = true } end
   end
   local near, far, spare = { leader }, {}, random(0, math.max(0, c:spare(#setup.voters(c)) - 1))
-  for _, m in ipairs(shuffle(c:members())) do
+  for _, m in ipairs(shuffle(c:members { removed = true })) do
     if m.role == "learner" or m ~= leader and spare > 0 then
       near[#near + 1] = m
       if m.role ~= "learner" then spare = spare - 1 end
@@ -104,7 +104,7 @@ end
 local function transfer_to_unreachable(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local up = #setup.voters(c)
-  if not offers("transfer") or up < 3 or up ~= #c:members() then return false end
+  if not offers("transfer") or up < 3 or up ~= #c:members { removed = true } then return false end
   local writer, term = c:client { endpoints = leader, timeout = 5*s + 4*E }, leader.term
   setup.clean_network(swarm)
   writer:put("absent", "before")
@@ -141,7 +141,7 @@ local function reelected_leader(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local up = setup.voters(c)
   if #up < 4 or not offers("transfer") or swarm.operators > 0 then return false end
-  local rest = setup.others(c:members(), leader, m)
+  local rest = setup.others(c:members { removed = true }, leader, m)
   c:partition({ leader, m }, rest)
   compound.async_writes(c, leader, random(3, 10)) -- These replicate only to m.
   sleep(2 * E + 1*s)
@@ -164,7 +164,7 @@ end
 ---@type swarm.sequence
 local function forwarded_requests(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
-  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members() then return false end
+  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members { removed = true } then return false end
   local leader = setup.quiesce(swarm)
   local cli, left, waited = c:client { endpoints = m, timeout = 20*s + 20 * E }, 3, {}
   local lease = m ~= leader and #setup.voters(c) > 2 and cli:grant(600)
@@ -196,7 +196,7 @@ end
 ---@type swarm.sequence
 local function requests_during_election(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
-  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members() then return false end
+  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members { removed = true } then return false end
   local leader = setup.quiesce(swarm)
   if m == leader or #setup.voters(c) < 3 then return setup.resume(swarm) end -- A member was shutting down.
   local cli = c:client { endpoints = m, timeout = 20*s + 20 * E }

@@ -11,7 +11,7 @@ local function member_status(swarm)
   local writer, term = c:client { endpoints = leader, timeout = 5*s }, leader.term
   local revision = writer:put("habit", "seen")
   sleep(E)
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     local status = m.alive and m.member_id and c:client { endpoints = m, timeout = 5*s }:status(m)
     if status and revision and setup.leads(leader, term) and m.term == term and m.applied >= leader.commit then
       expect(status.member_id == m.member_id and status.cluster_id == m.cluster_id, "status reports the member's ids")

@@ -31,7 +31,7 @@ end
 ---@type swarm.sequence
 local function endpoint_failure(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
-  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members() then return false end
+  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members { removed = true } then return false end
   local leader = setup.quiesce(swarm)
   -- Without CheckQuorum, an isolated leader keeps the renewal stream open.
   local leads_on = m == leader and not swarm.world.cluster.check_quorum
@@ -160,7 +160,7 @@ end
 local function failed_transfer(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local up = #setup.voters(c) -- The cluster must tolerate one unreachable member.
-  if not offers("transfer") or E > 1*s or up < 3 or up ~= #c:members() then return false end
+  if not offers("transfer") or E > 1*s or up < 3 or up ~= #c:members { removed = true } then return false end
   local leader = setup.quiesce(swarm)
   if m == leader or #setup.voters(c) < 3 then return setup.resume(swarm) end
   local term, cli, ttl = leader.term, c:client { endpoints = leader, timeout = 5*s }, math.ceil(2 * E + 1*s)

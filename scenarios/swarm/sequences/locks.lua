@@ -187,7 +187,7 @@ local function cleanup_after_partition(swarm, _, m)
     if not lease or not setup.leads(leader, term) then break end
     local is_over = false
     when(function(one) return one == m and not is_over and m.revision > before end, function()
-      c:partition({ m }, setup.others(c:members(), m))
+      c:partition({ m }, setup.others(c:members { removed = true }, m))
     end)
     local try = cli:async("lock", name, { lease = lease, within = 10*s })
     sleep(0.45 * E) -- Heal in time for the cleanup request.

@@ -140,7 +140,7 @@ local function rejoin_through_stale_peer(swarm, leader, m)
     eventually(function() return not m.alive end, { within = 30 * E + 30*s })
     m:wipe()
     c:heal()
-    for _, other in ipairs(c:members()) do
+    for _, other in ipairs(c:members { removed = true }) do
       if other ~= m and other ~= late then
         c:cut(other, late)
         c:cut(late, other)
@@ -186,7 +186,7 @@ end
 ---@type swarm.sequence
 local function joiner_in_quorum(swarm)
   local c, E, up = swarm.c, swarm.world.cluster.election, setup.voters(swarm.c)
-  if #up < 3 or #up ~= #c:members() or not setup.may_change(swarm, "change") then return false end
+  if #up < 3 or #up ~= #c:members { removed = true } or not setup.may_change(swarm, "change") then return false end
   setup.quiesce(swarm)
   local fresh, left = c:add_member { start = false, within = 5*s }, {}
   if fresh then
@@ -291,7 +291,7 @@ end
 ---@type swarm.sequence
 local function duplicate_address(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
-  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members() then return false end
+  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members { removed = true } then return false end
   if not (offers("model") and setup.may_change(swarm, "change")) then return false end
   swarm.moves = swarm.moves + 1
   m:crash()
@@ -319,7 +319,9 @@ end
 local function outgoing_voter_leads(swarm, leader, m)
   local c, E = swarm.c, swarm.world.cluster.election
   local up = setup.voters(c)
-  if #up % 2 == 0 or #up < 3 or #up ~= #c:members() or not setup.may_change(swarm, "joint") then return false end
+  if #up % 2 == 0 or #up < 3 or #up ~= #c:members { removed = true } or not setup.may_change(swarm, "joint") then
+    return false
+  end
   if swarm.world.cluster.max_learners < 2 then return false end
   local late, crashed, is_over = {}, { leader }, false
   for _, other in ipairs(setup.others(up, leader, m)) do
@@ -353,7 +355,9 @@ end
 local function demotion_by_snapshot(swarm, leader, m)
   local c, E, count = swarm.c, swarm.world.cluster.election, setup.writes_to_compact(swarm)
   local up = setup.voters(c)
-  if not count or #up < 3 or #up ~= #c:members() or not setup.may_change(swarm, "joint") then return false end
+  if not count or #up < 3 or #up ~= #c:members { removed = true } or not setup.may_change(swarm, "joint") then
+    return false
+  end
   c:isolate(m)
   local rest = setup.others(up, m)
   c:change_members { demote = { m } } -- This may fail during a leader change.

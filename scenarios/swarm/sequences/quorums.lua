@@ -100,7 +100,7 @@ end
 ---@type swarm.sequence
 local function remove_leader(swarm, leader)
   local c, E, count = swarm.c, swarm.world.cluster.election, #setup.voters(swarm.c)
-  if not setup.may_change(swarm, "change") or count ~= #c:members() then return false end
+  if not setup.may_change(swarm, "change") or count ~= #c:members { removed = true } then return false end
   local _, far = split(c, leader, 1)
   swarm.moves = swarm.moves + 1
   for _, m in ipairs(far) do m:disk { stall = random(0.5, 2.0) * E } end
@@ -111,7 +111,7 @@ end
 ---@type swarm.sequence
 local function concurrent_removals(swarm, leader)
   local c, count = swarm.c, #setup.voters(swarm.c)
-  if count < 5 or count ~= #c:members() or not setup.may_change(swarm, "change") then return false end
+  if count < 5 or count ~= #c:members { removed = true } or not setup.may_change(swarm, "change") then return false end
   local near, far = split(c, leader)
   swarm.moves = swarm.moves + 2
   for _, m in ipairs(far) do c:cut(leader, m) end -- One-way, so that forwarded requests still arrive.

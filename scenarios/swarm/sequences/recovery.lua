@@ -15,14 +15,14 @@ local function stalled_snapshot(swarm, _, m)
     if is_over then return end
     is_over = true
     m:disk { stall = 5 * E }
-    for _, other in ipairs(c:members()) do
+    for _, other in ipairs(c:members { removed = true }) do
       if other ~= m and other.alive then other:crash() end
     end
   end)
   c:heal()
   sleep(6 * E)
   is_over = true
-  compound.revive(c:members())
+  compound.revive(c:members { removed = true })
 end
 
 -- A member with a stale log rejoins, and its vote is needed immediately.
@@ -86,7 +86,7 @@ end
 ---@type swarm.sequence
 local function corrupt_leader_snapshot(swarm, _, m)
   local c, E, count = swarm.c, swarm.world.cluster.election, setup.writes_to_compact(swarm)
-  if not count or #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members() then return false end
+  if not count or #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members { removed = true } then return false end
   setup.quiesce(swarm)
   c:isolate(m)
   for _ = 1, 2 do setup.write(c, setup.others(setup.voters(c), m), count) end
@@ -150,7 +150,7 @@ local single_requests = {
 ---@type swarm.sequence
 local function single_request(swarm, _, m)
   local c, E = swarm.c, swarm.world.cluster.election
-  local count, rest = setup.writes_to_compact(swarm), setup.others(c:members(), m)
+  local count, rest = setup.writes_to_compact(swarm), setup.others(c:members { removed = true }, m)
   count = count and random(3) > 1 and 2 * count or random(3) -- Enough for a snapshot, or a few entries.
   setup.quiesce(swarm)
   local cli, call, away = c:client { endpoints = m, timeout = 20*s + 20 * E }, choose(single_requests), random(4)
@@ -212,7 +212,7 @@ end
 ---@type swarm.sequence
 local function client_failover(swarm, _, m)
   local c, E, tries, watches = swarm.c, swarm.world.cluster.election, {}, {}
-  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members() then return false end
+  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members { removed = true } then return false end
   local leader = setup.quiesce(swarm)
   if m == leader or #setup.voters(c) < 3 then return setup.resume(swarm) end -- A member was shutting down.
   local term, holder, waits = leader.term, c:client { timeout = 5*s }, {}
@@ -225,7 +225,7 @@ local function client_failover(swarm, _, m)
     tries[#tries + 1] = cli:async("get", "elsewhere")
   end
   if m.alive then m:crash() end -- Otherwise it was shutting down.
-  local up, more = setup.others(setup.voters(c), leader, m), random(0, c:spare(#c:members()) - 1)
+  local up, more = setup.others(setup.voters(c), leader, m), random(0, c:spare(#c:members { removed = true }) - 1)
   for i = 1, more do
     sleep(random() * choose { E / 1000, 100*ms })
     if up[i] and up[i].alive then up[i]:crash() end

@@ -11,7 +11,7 @@ local function has_joined(m) return m.alive and m.member_id and m.term > 0 end
 ---@return faultline.member[]
 function setup.voters(c)
   local all = {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if has_joined(m) and (m.role == "leader" or m.role == "follower") then all[#all + 1] = m end
   end
   return all
@@ -22,7 +22,7 @@ end
 ---@param voters faultline.member[]
 ---@return boolean
 function setup.all_running(c, voters)
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if not setup.has(voters, m) and not (m.alive and m.role == "learner") then return false end
   end
   return true
@@ -38,7 +38,7 @@ function setup.is_settled(c, prober)
   if not listed then return false end
   local learns = {}
   for _, m in ipairs(listed) do learns[m.id] = m.learner end
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.alive and m.member_id and learns[m.member_id] ~= (m.role == "learner") then return false end
   end
   return true
@@ -107,7 +107,7 @@ function setup.crash_to_quorum(swarm, prober, first, ...)
     is_voter[m.id] = not m.learner
     total = total + (m.learner and 0 or 1)
   end
-  for _, m in ipairs(swarm.c:members()) do -- Include candidates.
+  for _, m in ipairs(swarm.c:members { removed = true }) do -- Include candidates.
     if has_joined(m) and is_voter[m.member_id] then up[#up + 1] = m end
   end
   up = setup.others(up, table.unpack(doomed))

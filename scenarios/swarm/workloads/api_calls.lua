@@ -54,7 +54,7 @@ end
 local function read_after_write(cli, c)
   local key = choose(keys)
   if not cli:put(key, tostring(now())) then return end
-  for _, m in ipairs(shuffle(c:members())) do
+  for _, m in ipairs(shuffle(c:members { removed = true })) do
     if m.alive and m.role ~= "learner" then
       c:client { endpoints = m, timeout = 1*s }:get(key)
       return
@@ -67,7 +67,7 @@ end
 local function metadata(cli, c)
   cli:members()
   cli:leases()
-  local m = choose(c:members())
+  local m = choose(c:members { removed = true })
   c:client { endpoints = m, timeout = 1*s }:status(m)
   if random(4) == 1 then cli:alarms() end
   if random(4) == 1 and cli:disarm() then cli:alarms() end
@@ -93,7 +93,7 @@ end
 ---@param c faultline.cluster
 ---@param swarm swarm.state
 local function maintenance(cli, c, swarm)
-  local m, how = choose(c:members()), random(6)
+  local m, how = choose(c:members { removed = true }), random(6)
   if not m.alive or m.paused or not m.member_id then return end
   if how == 1 and offers("model") then
     c:backup(m)

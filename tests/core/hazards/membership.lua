@@ -6,7 +6,7 @@ local common = require "common"
 
 local function members_in(c)
   local list = {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.alive and m.exit == nil then list[#list + 1] = m end
   end
   return list
@@ -157,7 +157,7 @@ scenario "operators who do not wait for each other" {
   run = function(c)
     c:load { clients = 2, rate = 50, mix = { put = 1 } }
     common.settle()
-    local slow = choose(c:members())
+    local slow = choose(c:members { removed = true })
     slow:slow(200, "apply")
     for operator = 1, 3 do
       spawn(function()
@@ -169,11 +169,11 @@ scenario "operators who do not wait for each other" {
             local victims = members_in(c)
             if #victims > 3 then c:remove_member(choose(victims)) end
           elseif what == 3 then
-            for _, m in ipairs(c:members()) do
+            for _, m in ipairs(c:members { removed = true }) do
               if m.role == "learner" then c:promote(m) break end
             end
           else
-            local to = choose(c:members())
+            local to = choose(c:members { removed = true })
             if to.alive and to.member_id then c:move_leader(to) end
           end
           sleep(random(0.0, 0.5))
@@ -200,7 +200,7 @@ scenario "joint changes break in the middle" {
       local victims = shuffle(c:followers())
       local point = choose { "after:apply ConfChange", "before:apply ConfChange", "after:send MsgApp", "snapshot" }
       local fired = false
-      local struck = choose(c:members())
+      local struck = choose(c:members { removed = true })
       at(point, { member = struck, nth = random(3) }, function(m)
         if not fired and m.alive then
           fired = true
@@ -258,7 +258,7 @@ scenario "a crash at every point of a change" {
     if what == 1 then
       c:add_member {}
     elseif what == 2 then
-      c:remove_member(choose(c:members()))
+      c:remove_member(choose(c:members { removed = true }))
     elseif what == 3 then
       local l = c:add_member { learner = true }
       if l then c:promote(l) end

@@ -143,7 +143,7 @@ scenario "a snapshot waits for its disk" {
       stalled = true
       m:disk { stall = 5*s }
       spawn(function()
-        for _, other in ipairs(c:members()) do
+        for _, other in ipairs(c:members { removed = true }) do
           if other ~= m then other:crash() end
         end
       end)

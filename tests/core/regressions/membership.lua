@@ -23,7 +23,7 @@ scenario "membership: learners of a new cluster start again" {
   network = { tcp = false },
   run = function(c)
     c:await_healthy { within = 10*s }
-    for _, m in ipairs(c:members()) do
+    for _, m in ipairs(c:members { removed = true }) do
       m:crash()
       m:restart()
     end
@@ -43,7 +43,7 @@ scenario "membership: a member's new address is nobody's" {
     expect(c:update_member(m, "http://nowhere:1"), "an update to a wrong URL is accepted")
     sleep(3*s)
     local others = {}
-    for _, other in ipairs(c:members()) do
+    for _, other in ipairs(c:members { removed = true }) do
       if other ~= m then others[#others + 1] = other end
     end
     expect(c:client { endpoints = others }:put("k", "v"), "two of three members accept writes")
@@ -108,7 +108,7 @@ scenario "membership: a replaced machine asks a leader of the past" {
     c:isolate(old)
     local new = c:await_leader { other_than = old, within = 10*s }
     local m
-    for _, other in ipairs(c:members()) do
+    for _, other in ipairs(c:members { removed = true }) do
       if other ~= old and other ~= new then m = other end
     end
     sleep(6*s)
@@ -134,7 +134,7 @@ scenario "membership: two join two at once" {
     c:await_healthy { within = 10*s }
     expect(c:change_members { add = 2 }, "the change succeeds")
     c:await_healthy { within = 10*s }
-    expect(#c:members() == 4, "the cluster has four members")
+    expect(#c:members { removed = true } == 4, "the cluster has four members")
     expect(c:client():put("k", "v"), "the cluster accepts writes")
   end,
 }
@@ -286,7 +286,7 @@ scenario "membership: a leader that is told to stop again stops no later" {
   run = function(c)
     local leader = c:await_leader { within = 10*s }
     local function lose(part)
-      for _, m in ipairs(c:members()) do
+      for _, m in ipairs(c:members { removed = true }) do
         if m ~= leader then c:link(leader, m, { loss = part }) end
       end
     end

@@ -21,8 +21,8 @@ for name, is_guarded in pairs { ["elections"] = false, ["elections with PreVote"
   }, function(c)
     local load = c:load { rate = 8, mix = { put = 1 } }
     for _ = 1, 4 do
-      local victim = choose { c:leader() or c[1], choose(c:members()) }
-      for _, m in ipairs(c:members()) do
+      local victim = choose { c:leader() or c[1], choose(c:members { removed = true }) }
+      for _, m in ipairs(c:members { removed = true }) do
         if m ~= victim then
           c:hold(victim, m)
           c:hold(m, victim)
@@ -74,7 +74,7 @@ for _, fault in ipairs { "crash", "power_off" } do
   case(fault, { disk = { sync = { 5*ms, 40*ms } }, cluster = { pre_vote = false } }, function(c)
     local load = c:load { rate = 20, mix = { put = 1 } }
     for _ = 1, 6 do
-      local m = choose(c:members())
+      local m = choose(c:members { removed = true })
       local term = m.term
       if random() < 0.5 then
         c:isolate(m)

@@ -12,7 +12,7 @@ local recovery = {}
 -- A new member exits if the peer that it asks has not applied its addition yet.
 ---@param state episodes.state
 local function revive(state)
-  for _, m in ipairs(state.c:members()) do
+  for _, m in ipairs(state.c:members { removed = true }) do
     if not m.alive and m.exit and m.exit ~= "removed" then
       m:restart()
       state.connected_at = now()
@@ -46,7 +46,7 @@ end
 ---@param state episodes.state
 local function restore_members(state)
   local c, listed = state.c, settled_members(state)
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if not state.clients[m] and listed[m.member_id] then
       administration.remove(c, m)
       sleep(2*s)

@@ -20,7 +20,7 @@ local function takes_snapshots(swarm) return swarm.world.cluster.snapshot_entrie
 ---@param on swarm.stage
 local function pass_snapshot(on)
   if not takes_snapshots(on.swarm) then return end
-  local cli = on:patient_client(stage.elect(on.c:members()) or on.leader)
+  local cli = on:patient_client(stage.elect(on.c:members { removed = true }) or on.leader)
   api.batch(cli, on.swarm.world.cluster.snapshot_entries + 5, function() return "delete", "absent" end)
   sleep(300*ms)
 end
@@ -113,7 +113,7 @@ local function reuse_address(on, change)
 
   -- etcd refuses a new member once it has noticed that a voter is away.
   local is_added = c:add_member { on = replaced, within = 60*s }
-  c:partition({ outdated }, setup.others(c:members(), outdated, replaced))
+  c:partition({ outdated }, setup.others(c:members { removed = true }, outdated, replaced))
   c:reset(outdated)
   stage.await(is_added and 10*s or 0, function() return has_mismatch end)
 

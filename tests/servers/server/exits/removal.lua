@@ -62,7 +62,7 @@ scenario "a learner survives a forced new cluster" {
     expect(c:add_member { learner = true })
     local client = c:client { endpoints = { 1, 2, 3 } }
     for i = 1, 5 do expect(client:put("k", i)) end
-    for _, m in ipairs(c:members()) do
+    for _, m in ipairs(c:members { removed = true }) do
       m:stop()
       eventually(function() return not m.alive end)
     end
