@@ -278,3 +278,16 @@ scenario "election: what the leader says can be read and changed" {
     expect(not ok and err.code == "election: not leader", "a resigned leader cannot proclaim")
   end,
 }
+
+scenario "a client whose attempts to connect have timed out tries again" {
+  seeds = 3, network = { tcp = false },
+  run = function(c)
+    c:await_healthy()
+    local cli = c:client { timeout = 1*s }
+    c:isolate(cli)
+    expect(cli:put("k", "lost") == false)
+    sleep(60*s)
+    c:heal()
+    eventually(function() return cli:put("k", "v") end, { within = 3*min })
+  end,
+}
