@@ -85,7 +85,7 @@ json_t *report_explanation_object(const struct report_run *run)
     json_object_set_new(all, "seed", json_integer((json_int_t)run->seed));
     json_object_set_new(all, "replay", json_string(replay));
     json_object_set_new(all, "signature", report_json_text(explanation->signature));
-    json_object_set_new(all, "sentence", report_json_text(run->failure->sentence));
+    json_object_set_new(all, "sentence", report_json_sentence(run->failure));
     json_object_set_new(all, "time_ns", json_integer((json_int_t)run->failure->time_ns));
     json_object_set_new(all, "timeline", report_json_events(run->failure->events, run->failure->event_count));
     json_object_set_new(all, "why", report_json_reasons(run->failure->events, run->failure->event_count));

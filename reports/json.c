@@ -266,7 +266,7 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         json_object_set_new(one, "judge", has_judge ? json_string(info->name) : json_null());
         json_object_set_new(one, "promise", has_judge ? json_string(info->promise) : json_null());
         json_object_set_new(one, "time_ns", has_judge ? number(failure->time_ns) : json_null());
-        json_object_set_new(one, "sentence", text(failure->sentence));
+        json_object_set_new(one, "sentence", report_json_sentence(failure));
         if (has_judge) {
             char signature[CHECK_SIGNATURE_MAX];
             if (failure->finding) {
@@ -468,7 +468,7 @@ static void add_reasons(json_t *object, const struct campaign_reasons *list)
         if (!reason->is_restated) {
             json_array_append_new(all, json_pack("{s:s, s:s, s:o, s:s, s:b}", "kind", campaign_reason_row(reason->kind)->name,
                                                  "verdict", campaign_verdict_word(reason->verdict), "sentence",
-                                                 text(reason->sentence), "remedy", reason->remedy->advice,
+                                                 reason->failure ? report_json_sentence(reason->failure) : text(reason->sentence), "remedy", reason->remedy->advice,
                                                  "needs_all_seeds", reason->needs_all_seeds));
         }
     }

@@ -2,6 +2,7 @@
 #include "reports/json_values.h"
 
 #include "reports/text.h"
+#include "sim/campaign/timeline/client_names.h"
 #include "sim/campaign/timeline/why.h"
 
 #include <stdlib.h>
@@ -11,6 +12,14 @@ json_t *report_json_text(const char *text)
     char *clean = report_text_clean(text);
     json_t *string = json_string(clean);
     free(clean);
+    return string;
+}
+
+json_t *report_json_sentence(const struct campaign_failure *failure)
+{
+    char *named = campaign_client_names_in_finding(failure, failure->sentence);
+    json_t *string = report_json_text(named);
+    free(named);
     return string;
 }
 

@@ -9,6 +9,8 @@
 
 /* Any bytes, as a valid string. */
 json_t *report_json_text(const char *text);
+/* The failure's sentence, with its clients named as in its timeline. */
+json_t *report_json_sentence(const struct campaign_failure *failure);
 /* [{time_ns member what}] */
 json_t *report_json_events(const struct campaign_event *events, size_t count);
 /* The rows that report_json_events leaves out. */

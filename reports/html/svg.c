@@ -138,7 +138,9 @@ static void draw_axis(const struct campaign_failure *failure, uint64_t first_ns,
     double end = span_ns == 0 ? 0 : (double)(failure->time_ns - first_ns) / (double)span_ns * LANE_WIDTH;
     fprintf(out, "<path class=\"broken\" d=\"M%.1f %dV%d\"><title>", LANE_LEFT + end, LANE_TOP - 4,
             y - AXIS_HEIGHT + 8);
-    report_text_escape(out, failure->sentence);
+    char *sentence = report_text_sentence(failure);
+    report_text_escape(out, sentence);
+    free(sentence);
     fprintf(out, "</title></path>");
 }
 

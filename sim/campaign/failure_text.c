@@ -5,6 +5,7 @@
 #include "sim/base/console.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/campaign/timeline/client_names.h"
 #include "sim/campaign/verdicts/remedies.h"
 #include "sim/check/finding/broken_rule.h"
 #include "sim/check/finding/cause.h"
@@ -12,6 +13,7 @@
 #include "sim/check/verdict.h"
 #include "sim/script/unconfirmed.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static void append(char *line, size_t capacity, const char *before, const char *text)
@@ -74,10 +76,20 @@ static void fill(const char *sentence, const struct check_finding *finding, bool
     append(out->rule, sizeof out->rule, ": ", head.sentence);
 }
 
+static void name_clients(const struct campaign_failure *failure, char *part, size_t capacity)
+{
+    char *named = campaign_client_names_in_finding(failure, part);
+    (void)snprintf(part, capacity, "%s", named);
+    free(named);
+}
+
 void campaign_failure_text(const struct campaign_failure *failure, struct campaign_failure_text *out)
 {
     bool has_finding = failure->kind != CAMPAIGN_WRONG && failure->kind != CAMPAIGN_PARTED;
     fill(failure->sentence, has_finding ? failure->finding : NULL, failure->kind == CAMPAIGN_UNJUDGED, out);
+    name_clients(failure, out->rule, sizeof out->rule);
+    name_clients(failure, out->cause, sizeof out->cause);
+    name_clients(failure, out->details, sizeof out->details);
 }
 
 void campaign_outcome_text(const struct script_outcome *outcome, struct campaign_failure_text *out)

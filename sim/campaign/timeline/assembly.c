@@ -120,7 +120,6 @@ static struct rows make_view(const struct campaign_story *timeline, struct campa
     const struct script_lines lines = script_account_lines(timeline->account);
     const struct campaign_view_range range = {.services = timeline->services,
                                               .clients = client_names(timeline),
-                                              .shows_client_numbers = timeline->judge != CHECK_EXPECT,
                                               .until_ns = timeline->until_ns,
                                               .shows_final_checks = !timeline->has_held,
                                               .rows_max = CAMPAIGN_VIEW_ROWS_MAX};

@@ -25,21 +25,76 @@ static const struct script_client_name *find_name(const struct script_client_nam
     return NULL;
 }
 
+static void phrase_of(const char *name, char out[DIAGNOSIS_NAME_BYTES])
+{
+    const char *lead = "client ";
+    if (strchr(name, '#') || (sim_starts_with(name, "client") && strchr(name, '['))) {
+        lead = "";
+    } else if (sim_starts_with(name, "client") || strcmp(name, "operator") == 0) {
+        lead = "the ";
+    }
+    (void)snprintf(out, DIAGNOSIS_NAME_BYTES, "%s%s", lead, name);
+}
+
 void campaign_client_phrase(const struct script_client_names *names, uint32_t machine,
                             char out[DIAGNOSIS_NAME_BYTES])
 {
     char own[CAMPAIGN_NAME_MAX];
     campaign_names_machine(machine, own);
     const struct script_client_name *name = find_name(names, own, strlen(own));
-    if (!name) {
-        (void)snprintf(out, DIAGNOSIS_NAME_BYTES, "%s", own);
-    } else if (name->is_variable && !sim_starts_with(name->text, "client")) {
-        (void)snprintf(out, DIAGNOSIS_NAME_BYTES, "client %s", name->text);
-    } else if (strchr(name->text, '[') || strchr(name->text, '#')) {
-        (void)snprintf(out, DIAGNOSIS_NAME_BYTES, "%s", name->text);
+    if (name) {
+        phrase_of(name->text, out);
     } else {
-        (void)snprintf(out, DIAGNOSIS_NAME_BYTES, "the %s", name->text);
+        (void)snprintf(out, DIAGNOSIS_NAME_BYTES, "%s", own);
     }
+}
+
+/* Returns the name that the rows give to the client with this number, or NULL. */
+static const char *find_row_name(const struct campaign_failure *failure, const char *digits, size_t size)
+{
+    for (size_t slot = 0; slot < failure->event_count; slot++) {
+        const struct campaign_event *row = &failure->events[slot];
+        bool is_its_own = row->member[0] == 'c' && strlen(row->member + 1) == size && strncmp(row->member + 1, digits, size) == 0;
+        if (is_its_own && row->name[0] != '\0') {
+            return row->name;
+        }
+    }
+    return NULL;
+}
+
+/* The length of the quoted string, the word or the other byte with which the text begins. */
+static size_t token_size(const char *text)
+{
+    if (text[0] != '"') {
+        size_t size = strspn(text, word_bytes);
+        return size + (size == 0);
+    }
+
+    size_t size = 1;
+    while (text[size] != '\0' && text[size] != '"') {
+        size += text[size] == '\\' && text[size + 1] != '\0' ? 2 : 1;
+    }
+    return size + (text[size] == '"');
+}
+
+char *campaign_client_names_in_finding(const struct campaign_failure *failure, const char *words)
+{
+    bool is_of_checker = failure->kind != CAMPAIGN_WRONG && failure->judge != CHECK_EXPECT;
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
+    for (const char *at = words; *at != '\0';) {
+        const char *digits = is_of_checker ? sim_after_prefix(at, "client ") : NULL;
+        const char *name = digits ? find_row_name(failure, digits, strspn(digits, word_bytes)) : NULL;
+        if (name) {
+            char phrase[DIAGNOSIS_NAME_BYTES];
+            phrase_of(name, phrase);
+            fputs(phrase, out);
+            at = digits + strspn(digits, word_bytes);
+        } else {
+            at += fwrite(at, 1, token_size(at), out);
+        }
+    }
+    return campaign_text_close(&text);
 }
 
 char *campaign_client_names_rewrite(const struct script_client_names *names, char *take_text)

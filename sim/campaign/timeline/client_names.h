@@ -13,7 +13,10 @@ void campaign_client_phrase(const struct script_client_names *names, uint32_t ma
                             char out[DIAGNOSIS_NAME_BYTES]);
 /* Puts those phrases into a text of Faultline's own, such as a fault's label. */
 char *campaign_client_names_rewrite(const struct script_client_names *names, char *take_text);
-/* The same for a list of machines, which gets the bare names. If it lists what a statement has made, it drops the clients
+/* A checker knows a client only as "client 3". This returns a part of its finding, for free(), with the names that the
+ * failure's timeline has. Quoted strings and a script's own messages stay as they are. */
+char *campaign_client_names_in_finding(const struct campaign_failure *failure, const char *words);
+/* Puts the names into a list of machines, which gets the bare names. If it lists what a statement has made, it drops the clients
  * that the statement names itself. */
 char *campaign_client_names_list(const struct script_client_names *names, const char *list,
                                  bool drops_variables);

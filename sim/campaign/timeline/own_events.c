@@ -17,6 +17,7 @@ struct hearing {
     uint64_t term;                         /* The highest that a message had, */
     uint32_t sender;                       /* and the latest such message. */
     enum raft_message_type type;
+    uint64_t snapshot_index; /* Of the last snapshot, until the receiver has acknowledged it; else 0. */
     uint64_t voter_count; /* In the receiver's configuration; 0 if unknown. */
 };
 
@@ -31,6 +32,7 @@ struct leadership {
 struct campaign_own_events {
     struct hearing hearings[SIM_MEMBERS_MAX + 1];
     struct leadership leaderships[SIM_MEMBERS_MAX + 1];
+    bool has_servers; /* A server's message about a snapshot only begins the transfer. */
     uint64_t compacted_revision;
     uint64_t alarms;
     uint64_t alarm_index; /* The entry that last changed them; 0 on a server, whose log names none. */
@@ -39,6 +41,16 @@ struct campaign_own_events {
 struct campaign_own_events *campaign_own_events_new(void)
 {
     return sim_allocate(sizeof(struct campaign_own_events));
+}
+
+void campaign_own_events_snapshot_text(const struct sim_event *message, bool has_arrived, char text[CAMPAIGN_OWN_TEXT])
+{
+    if (has_arrived) {
+        (void)snprintf(text, CAMPAIGN_OWN_TEXT, "receives a snapshot from m%" PRIu64, message->fields[0]);
+    } else {
+        (void)snprintf(text, CAMPAIGN_OWN_TEXT, "begins to receive a snapshot from m%" PRIu64 ", but does not acknowledge it",
+                       message->fields[0]);
+    }
 }
 
 /* A pre-vote carries a term that its sender has not reached. */
@@ -53,7 +65,7 @@ static void hear(struct hearing *hearing, const struct sim_event *message)
     }
 }
 
-static bool learn_message(struct campaign_own_events *own, const struct sim_event *message,
+static bool learn_message(struct campaign_own_events *own, const struct sim_recorder *recorder, const struct sim_event *message,
                           char text[CAMPAIGN_OWN_TEXT])
 {
     if (message->machine > SIM_MEMBERS_MAX || message->fields[0] > SIM_MEMBERS_MAX) {
@@ -64,7 +76,27 @@ static bool learn_message(struct campaign_own_events *own, const struct sim_even
     if (message->fields[1] != RAFT_MSG_SNAP) {
         return false;
     }
-    (void)snprintf(text, CAMPAIGN_OWN_TEXT, "receives a snapshot from m%" PRIu64, message->fields[0]);
+
+    campaign_own_events_snapshot_text(message, !own->has_servers, text);
+    if (recorder && recorder->message->snapshot) {
+        own->hearings[message->machine].snapshot_index = recorder->message->snapshot->index;
+    }
+    return true;
+}
+
+bool campaign_own_events_ends_transfer(struct campaign_own_events *own, const struct sim_recorder *recorder,
+                                       const struct sim_event *event)
+{
+    bool is_response = event->kind == SIM_EVENT_SEND && event->fields[1] == RAFT_MSG_APP_RESP;
+    if (!is_response || !recorder || event->machine > SIM_MEMBERS_MAX || recorder->message->reject) {
+        return false;
+    }
+
+    uint64_t *index = &own->hearings[event->machine].snapshot_index;
+    if (*index == 0 || recorder->message->index < *index) {
+        return false;
+    }
+    *index = 0;
     return true;
 }
 
@@ -151,8 +183,9 @@ static bool learn_disk_wait(struct campaign_own_events *own, const struct sim_ev
 bool campaign_own_events_learn(struct campaign_own_events *own, const struct sim_recorder *recorder,
                                struct sim_event *event, char text[CAMPAIGN_OWN_TEXT])
 {
+    own->has_servers |= event->kind == SIM_EVENT_LOG;
     if (event->kind == SIM_EVENT_RECEIVE) {
-        return learn_message(own, event, text);
+        return learn_message(own, recorder, event, text);
     }
     if (event->kind == SIM_EVENT_CONFIGURATION && event->machine <= SIM_MEMBERS_MAX) {
         own->hearings[event->machine].voter_count = event->fields[0];

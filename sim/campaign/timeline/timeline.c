@@ -573,11 +573,27 @@ static void keep_object(struct campaign_story *timeline, const struct sim_event 
     }
 }
 
+static void confirm_snapshot(struct campaign_story *timeline, uint32_t member)
+{
+    for (struct campaign_kept *row = timeline->kept + timeline->kept_count; row-- > timeline->kept;) {
+        if (row->reason == CAMPAIGN_OF_OPERATION && row->event.kind == SIM_EVENT_RECEIVE && row->event.machine == member) {
+            char text[CAMPAIGN_OWN_TEXT];
+            campaign_own_events_snapshot_text(&row->event, true, text);
+            free(row->text);
+            row->text = sim_copy_text(text);
+            return;
+        }
+    }
+}
+
 /* A checker's own row for the event takes precedence. */
 static void keep_own_event(struct campaign_story *timeline, const struct sim_event *event)
 {
     char text[CAMPAIGN_OWN_TEXT];
     struct sim_event own = *event;
+    if (campaign_own_events_ends_transfer(timeline->own_events, timeline->sink.recorder, event)) {
+        confirm_snapshot(timeline, event->machine);
+    }
     if (!campaign_own_events_learn(timeline->own_events, timeline->sink.recorder, &own, text) ||
         (timeline->judge != CHECK_EXPECT && is_of_leader(timeline, event))) {
         return;

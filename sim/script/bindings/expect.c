@@ -212,6 +212,7 @@ static _Noreturn void fail_poll(lua_State *lua, const struct poll *poll)
     char limit[32];
     char last[320];
     script_failed_assertion_record(lua);
+    script_line_log_end_poll(run->lines);
     print_last(lua, poll->is_always ? "always" : "eventually", last, sizeof last);
     script_text_duration(poll->limit_ns, limit);
     if (poll->is_always) {

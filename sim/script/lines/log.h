@@ -62,6 +62,8 @@ void script_line_log_end_lock(struct script_line_log *log, struct base_bytes nam
 
 /* An assertion has held, or a poll begins again. */
 void script_line_log_settle(struct script_line_log *log);
+/* An `eventually` or an `always` is about to fail. */
+void script_line_log_end_poll(struct script_line_log *log);
 /* This condition has failed. */
 void script_line_log_assert(struct script_line_log *log, const struct script_source *source,
                             struct base_bytes condition);

@@ -73,8 +73,10 @@ struct choice {
 static const struct script_observation *last_of_task(const struct script_observations *all, uint32_t task)
 {
     for (uint32_t slot = all->count; slot-- > 0;) {
-        if (all->items[slot].task == task && all->items[slot].spawned == 0) {
-            return &all->items[slot];
+        const struct script_observation *observation = &all->items[slot];
+        bool is_fuzzer_glance = observation->statement == 0 && !is_reply(observation) && !observation->is_wait;
+        if (observation->task == task && observation->spawned == 0 && !is_fuzzer_glance) {
+            return observation;
         }
     }
     return NULL;
@@ -123,9 +125,11 @@ static void choose(struct choice *choice, const struct script_observation *obser
 static bool is_own(const struct choice *choice, const struct script_observation *observation)
 {
     uint32_t failing = choice->failed->statement;
-    if (observation->task != choice->failed->task || !observation->is_fresh || failing == 0 ||
-        observation->statement == 0) {
+    if (observation->task != choice->failed->task || !observation->is_fresh) {
         return false;
+    }
+    if (failing == 0 || observation->statement == 0) {
+        return choice->failed->is_poll && failing == observation->statement;
     }
     return script_lines_is_within(choice->lines, observation->statement, failing) ||
            script_lines_is_within(choice->lines, failing, observation->statement);
@@ -274,15 +278,18 @@ static void choose_asides(struct choice *choice)
     const struct script_observation *last = last_of_task(choice->all, choice->failed->task);
     bool is_held_lock = last && last->question.topic == DIAGNOSIS_OF_LOCK &&
                         !diagnosis_has_failed(choice->diagnosis, last->question);
-    if (last && last->is_fresh && !last->is_wait && !is_held_lock) {
-        choose(choice, last, true);
+    bool is_in_fuzzer = last && last->statement == 0;
+    if (last && last->is_fresh && (!last->is_wait || is_in_fuzzer) && !is_held_lock &&
+        diagnosis_may_matter(choice->diagnosis, last->question)) {
+        choose(choice, last, !(is_in_fuzzer && choice->failed->has_got_error));
     }
 
     uint32_t count = 0;
     for (uint32_t slot = choice->all->count; slot-- > 0 && count < OTHER_TASKS_MAX;) {
         const struct script_observation *observation = &choice->all->items[slot];
-        bool is_unasserted = observation->is_fresh && is_reply(observation) && observation != last;
-        if (is_unasserted && diagnosis_has_failed(choice->diagnosis, observation->question)) {
+        bool is_unasserted = observation->is_fresh && is_reply(observation) && observation != last && observation->statement != 0;
+        if (is_unasserted && diagnosis_has_failed(choice->diagnosis, observation->question) &&
+            diagnosis_may_matter(choice->diagnosis, observation->question)) {
             choose(choice, observation, true);
             count++;
         }

@@ -3,11 +3,15 @@
  * Lua does not tell where a value has come from. So the choice goes by statements, from the surest to the least sure:
  *
  *   1. what the failing statement has observed itself, or in a function that it calls or that has called it
+ *      (awaiting a task observes what that task has observed last)
  *   2. what the lines have observed that assign the variables of its condition
  *   3. if there is neither: what was observed last before each statement that changes such a variable, as a counter
  *   4. if that explains nothing: a lost lock, its task's last observation, and the other tasks' requests that have failed
  *
- * The last two are asides, except for a lock that guards a change. */
+ * The last two are asides, except for a lock that guards a change. They leave out what diagnosis_may_matter rules out.
+ *
+ * A fuzzer has no statements. Its failed wait begins with what its last poll has observed, and its failed assertion with
+ * its task's last request or wait. Its other tasks fail all the time, and are left out. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_LINES_OBSERVATIONS_H
 #define SIM_SCRIPT_LINES_OBSERVATIONS_H
@@ -22,7 +26,7 @@ struct script_observation {
     struct diagnosis_question question;
     uint32_t task;
     uint32_t statement;   /* 0 in a fuzzer. */
-    uint32_t spawned;     /* If not 0, the statement has only spawned this task, and there is no question. */
+    uint32_t spawned;     /* If not 0, the statement has only spawned or awaited this task, and there is no question. */
     uint32_t failed_call; /* The last one that has failed of a built-in function that makes several. */
     bool is_wait;         /* The question concerns the time of the failure, and not that of the call. */
     bool is_probe;        /* Faultline's own read, as for c:await_healthy. Only its failure matters. */
@@ -41,6 +45,7 @@ struct script_failed_line {
     uint64_t time_ns;
     const struct script_source *source; /* NULL unless it has a condition. */
     struct base_bytes condition;
+    bool is_poll;             /* It is an `eventually` or an `always`. */
     bool has_got_error;       /* A call has just returned one. */
     uint64_t awaited_members; /* The members that its wait names, or 0. */
 };

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
+#include "sim/script/handle.h"
 #include "sim/script/lines/state.h"
 #include "sim/script/object.h"
 #include "sim/script/run/account.h"
@@ -44,6 +45,7 @@ void script_questions_open(struct script_line_log *log)
 {
     log->diagnosis = diagnosis_new(log->run->world);
     log->returned_error_ns = UINT64_MAX;
+    log->failed_poll_ns = UINT64_MAX;
     log->listener = (struct sim_listener){.context = log,
                                           .detail = take_detail,
                                           .attempt = take_attempt,
@@ -119,10 +121,15 @@ void script_line_log_access(struct script_line_log *log, const struct script_cla
                   {&script_member_class, " commit applied last_index revision store_hash ",
                    DIAGNOSIS_OF_PROGRESS, false},
                   {&script_lease_class, " alive ", DIAGNOSIS_OF_LEASE, false},
+                  {&script_lease_class, " id ", DIAGNOSIS_OF_LEASE_END, false},
                   {&script_load_class, " ok failed unknown pending ", DIAGNOSIS_OF_LOAD, false},
                   {&script_load_class, " p50 p99 latency ", DIAGNOSIS_OF_LATENCY, false}};
+    if (class == &script_handle_class && strcmp(name, "await") == 0 && script_line_log_position(log).is_direct) {
+        observe(log, (struct script_observation){.spawned = (uint32_t)script_handle_task_number(object)});
+    }
+
     char word[32];
-    if (!log->has_steps || snprintf(word, sizeof word, " %s ", name) >= (int)sizeof word) {
+    if (snprintf(word, sizeof word, " %s ", name) >= (int)sizeof word) {
         return;
     }
 
@@ -256,6 +263,13 @@ void script_line_log_settle(struct script_line_log *log)
     }
 }
 
+void script_line_log_end_poll(struct script_line_log *log)
+{
+    if (log) {
+        log->failed_poll_ns = sim_world_now(log->run->world);
+    }
+}
+
 void script_line_log_assert(struct script_line_log *log, const struct script_source *source,
                             struct base_bytes condition)
 {
@@ -268,6 +282,7 @@ void script_line_log_assert(struct script_line_log *log, const struct script_sou
                                         .statement = script_line_log_position(log).statement,
                                         .time_ns = now_ns,
                                         .condition = condition,
+                                        .is_poll = log->failed_poll_ns == now_ns,
                                         .has_got_error = log->returned_error_ns == now_ns};
     const struct script_questions *last =
         log->failure_count > 0 ? &log->failures[log->failure_count - 1] : NULL;
@@ -337,6 +352,11 @@ void script_line_log_diagnose(const struct script_line_log *log, const struct ch
             break;
         }
         diagnosis_ask(log->diagnosis, questions.items[slot], chain);
+    }
+    for (uint32_t slot = 0; slot < questions.count && chain->count == 0; slot++) {
+        struct diagnosis_question question = questions.items[slot];
+        question.is_last_resort = true;
+        diagnosis_ask(log->diagnosis, question, chain);
     }
     if (chain->count == 0) {
         diagnosis_ask(log->diagnosis,

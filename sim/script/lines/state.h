@@ -52,6 +52,7 @@ struct script_line_log {
     struct script_lock_call *lock_calls;
     uint32_t lock_call_count, lock_call_capacity;
     uint64_t returned_error_ns; /* When a call has last returned an error. */
+    uint64_t failed_poll_ns;    /* When a poll has last failed. */
     /* A run goes on after a known finding, so several lines may fail. The first are kept. */
     struct script_questions failures[SCRIPT_FAILED_LINES_MAX];
     uint32_t failure_count;

@@ -14,5 +14,6 @@ target_sources(faultline_sim PRIVATE
     refusals.c
     requests.c
     restores.c
+    serving.c
     text.c
 )

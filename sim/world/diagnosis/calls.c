@@ -224,6 +224,9 @@ static void end_call(struct diagnosis *diagnosis, const struct sim_event *event)
     if (call->member == 0 || call->status != BASE_OK) {
         diagnosis_note_endpoints(diagnosis, call);
     }
+    for (uint32_t member = 1; call->member == 0 && member <= sim_member_count(diagnosis->world); member++) {
+        diagnosis_note_announcement(diagnosis, member);
+    }
 
     /* A driver may pass a request on to the member that a redirect names. */
     const struct sim_reply_source *source = &recorder->reply;

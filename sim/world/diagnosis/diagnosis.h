@@ -24,6 +24,7 @@ enum diagnosis_topic {
     DIAGNOSIS_OF_LINE,      /* The most telling of the calls that line `subject` has made. */
     DIAGNOSIS_OF_ELECTION,   /* The last change of the leader from `subject` on. */
     DIAGNOSIS_OF_LEASE,      /* `subject` is its id. */
+    DIAGNOSIS_OF_LEASE_END,  /* Likewise, but only if the lease has ended by the time of the failure. */
     DIAGNOSIS_OF_LEADER,     /* The leader of the cluster. */
     DIAGNOSIS_OF_ROLE,       /* The role or the leader of member `subject`. */
     DIAGNOSIS_OF_TERM,       /* The term of member `subject`. */
@@ -41,6 +42,7 @@ struct diagnosis_question {
     uint64_t subject;
     uint64_t time_ns;
     bool is_aside; /* The failed line may not depend on it. */
+    bool is_last_resort; /* No question has had an answer, so what the script has done on purpose counts too. */
 };
 
 /* The world must outlive it. */
@@ -81,6 +83,9 @@ bool diagnosis_is_revocation_requested(const struct diagnosis *diagnosis, int64_
 
 /* Is the question about a call or a lock that has failed, or is still open? */
 bool diagnosis_has_failed(const struct diagnosis *diagnosis, struct diagnosis_question question);
+/* May this call or lock bear on a condition that fails now, although the condition is not known to depend on it? Not if
+ * it is in flight and not yet late, nor if later requests have made it history. */
+bool diagnosis_may_matter(const struct diagnosis *diagnosis, struct diagnosis_question question);
 /* Both append to a chain whose `time_ns` is set. They add nothing if there is nothing to explain. */
 void diagnosis_ask(const struct diagnosis *diagnosis, struct diagnosis_question question,
                    struct diagnosis_chain *chain);

@@ -103,6 +103,20 @@ uint64_t diagnosis_next_fault_ns(const struct diagnosis *diagnosis, uint64_t tim
     return DIAGNOSIS_NEVER;
 }
 
+const struct sim_fault_entry *diagnosis_find_stop(const struct diagnosis *diagnosis, uint32_t member,
+                                                  struct diagnosis_period period)
+{
+    const struct sim_fault_record *record = diagnosis->world->faults;
+    for (uint32_t slot = record->count; slot-- > 0;) {
+        const struct sim_fault_entry *entry = &record->entries[slot];
+        bool is_within = period.from_ns <= entry->from_ns && entry->from_ns <= period.to_ns;
+        if (entry->kind == SIM_KIND_STOP && entry->machine == member && is_within && entry->to_ns > period.to_ns) {
+            return entry;
+        }
+    }
+    return NULL;
+}
+
 /* --- links --- */
 
 void diagnosis_take_link(struct diagnosis *diagnosis, const struct sim_event *event)

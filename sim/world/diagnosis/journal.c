@@ -24,6 +24,8 @@ void diagnosis_free(struct diagnosis *diagnosis)
     for (uint32_t member = 1; member <= SIM_MEMBERS_MAX; member++) {
         free(diagnosis->members[member].states.items);
         free(diagnosis->members[member].disk_waits.items);
+        free(diagnosis->members[member].transfers.items);
+        free(diagnosis->members[member].unannounced.items);
     }
     free(diagnosis->outages.items);
     free(diagnosis->calls.items);
@@ -77,6 +79,7 @@ static bool is_of_member(const struct sim_event *event)
 static void take_message(struct diagnosis *diagnosis, const struct sim_event *sent)
 {
     diagnosis->members[sent->machine].sent_ns = sent->time_ns;
+    diagnosis_take_transfer(diagnosis, sent);
     if (sent->fields[1] == RAFT_MSG_TIMEOUT_NOW) {
         diagnosis_add_mark(diagnosis, sent);
     }
@@ -160,7 +163,9 @@ bool diagnosis_obeys_options(const struct diagnosis *diagnosis, uint32_t member)
 static bool is_same_reason(const struct diagnosis_reason *a, const struct diagnosis_reason *b)
 {
     bool is_count = a->kind == DIAGNOSIS_TOO_FEW_UP || a->kind == DIAGNOSIS_NO_QUORUM;
-    bool has_same_time = a->from_ns == b->from_ns || (is_count && a->members == b->members);
+    bool is_repeated_fault = a->kind == DIAGNOSIS_FAULT && a->line != 0 && a->line == b->line &&
+                             a->from_ns == a->to_ns && b->from_ns == b->to_ns;
+    bool has_same_time = a->from_ns == b->from_ns || (is_count && a->members == b->members) || is_repeated_fault;
     return a->kind == b->kind && a->machine == b->machine && a->peer == b->peer && has_same_time &&
            a->number == b->number && a->lease == b->lease && strcmp(a->quote, b->quote) == 0;
 }

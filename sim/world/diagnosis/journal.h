@@ -31,6 +31,7 @@ struct diagnosis_state {
     uint32_t started_line;
     bool marks_compacted; /* The restore has set that option. */
     const char *token;    /* The cluster's token that this start was given. */
+    uint32_t peer_count;  /* The length of its own list of peers, or 0 if it was given none. */
     enum raft_role role;
     uint64_t term;
     uint64_t leader_id;
@@ -52,7 +53,16 @@ struct diagnosis_disk_wait {
     bool is_blocking;
 };
 
+/* A leader has begun to send a snapshot. The member needs it during the period, which its acknowledgement ends. */
+struct diagnosis_transfer {
+    struct diagnosis_period period;
+    uint32_t leader;
+    uint64_t index;
+};
+
 struct diagnosis_member {
+    DIAGNOSIS_LIST(struct diagnosis_transfer) transfers;
+    DIAGNOSIS_LIST(struct diagnosis_period) unannounced; /* From a start to when it was last seen so. */
     DIAGNOSIS_LIST(struct diagnosis_state) states;
     DIAGNOSIS_LIST(struct diagnosis_disk_wait) disk_waits; /* The long ones that have ended. */
     uint64_t sent_ns;                                      /* When it last sent a Raft message, or 0. */
@@ -175,6 +185,7 @@ struct diagnosis_inquiry {
     const struct diagnosis *journal;
     struct diagnosis_chain *chain;
     uint64_t short_ns; /* A wait for the disk of less than this explains nothing. */
+    bool is_last_resort;
 };
 
 static inline uint64_t diagnosis_bit(uint32_t member)
@@ -225,6 +236,9 @@ bool diagnosis_explain_slowness(struct diagnosis_inquiry *inquiry, uint32_t pare
                                 uint32_t client, struct diagnosis_period period);
 bool diagnosis_explain_setting(struct diagnosis_inquiry *inquiry, uint32_t parent,
                                enum diagnosis_setting setting, uint64_t value);
+/* The member's last graceful stop that has begun in the period; or NULL. */
+const struct sim_fault_entry *diagnosis_find_stop(const struct diagnosis *diagnosis, uint32_t member,
+                                                  struct diagnosis_period period);
 /* The next time after this one at which a fault begins, or DIAGNOSIS_NEVER. */
 uint64_t diagnosis_next_fault_ns(const struct diagnosis *diagnosis, uint64_t time_ns);
 
@@ -264,10 +278,15 @@ const struct diagnosis_state *diagnosis_state_at(const struct diagnosis *diagnos
 struct diagnosis_period
 diagnosis_period_of(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns,
                     bool (*are_alike)(const struct diagnosis_state *a, const struct diagnosis_state *b));
-/* The member is down or paused, or waits for its disk. */
-bool diagnosis_is_stuck(const struct diagnosis_inquiry *inquiry, uint32_t member, uint64_t time_ns);
-bool diagnosis_explain_stuck(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
-                             uint64_t time_ns);
+/* The time around `time_ns` in which the member's process runs, or does not. The member must have started. */
+struct diagnosis_period diagnosis_run_of(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns);
+/* Each answers only if the member is in that state. */
+bool diagnosis_explain_unstarted(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                                 uint64_t time_ns);
+bool diagnosis_explain_down(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                            uint64_t time_ns);
+bool diagnosis_are_of_different_clusters(const struct diagnosis *diagnosis, uint32_t member, uint32_t peer,
+                                         uint64_t time_ns);
 /* The peer works, is of the member's cluster, and their link is whole. */
 bool diagnosis_is_available(const struct diagnosis_inquiry *inquiry, uint32_t member, uint32_t peer,
                             uint64_t time_ns);
@@ -287,6 +306,30 @@ bool diagnosis_explain_lag_at(struct diagnosis_inquiry *inquiry, uint32_t parent
 /* Why the member has missed what was committed in this period. */
 bool diagnosis_explain_lag(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
                            struct diagnosis_period period);
+
+/* --- serving.c: in which state can a member not serve? --- */
+
+/* What is asked of a member. */
+enum diagnosis_service {
+    DIAGNOSIS_FOR_PEERS = 1 << 0,      /* To exchange messages with the other members. */
+    DIAGNOSIS_FOR_LOG = 1 << 1,        /* To keep up with its leader's log. */
+    DIAGNOSIS_FOR_CONNECTION = 1 << 2, /* To accept a client. */
+    DIAGNOSIS_FOR_LOCAL = 1 << 3,      /* To answer from its own data. */
+    DIAGNOSIS_FOR_QUORUM = 1 << 4      /* To answer a request that needs the leader. */
+};
+
+/* Takes each message that a member sends. */
+void diagnosis_take_transfer(struct diagnosis *diagnosis, const struct sim_event *sent);
+/* Notes whether the member has announced itself by now. */
+void diagnosis_note_announcement(struct diagnosis *diagnosis, uint32_t member);
+/* Gives the first of the member's states that keeps it from this service. */
+bool diagnosis_explain_unable(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                              enum diagnosis_service service, uint64_t time_ns);
+/* The member is silent even to its peers: it is down or paused, or waits for its disk. */
+bool diagnosis_is_stuck(const struct diagnosis_inquiry *inquiry, uint32_t member, uint64_t time_ns);
+bool diagnosis_explain_stuck(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                             uint64_t time_ns);
+bool diagnosis_is_stopping(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns);
 
 /* --- quorums.c: are enough voters there? --- */
 
@@ -344,10 +387,12 @@ bool diagnosis_explain_failure(struct diagnosis_inquiry *inquiry, uint32_t paren
                                const struct diagnosis_call *call, uint64_t time_ns);
 /* Why the member could not serve the client, which may be 0, during the period. */
 bool diagnosis_explain_unserved(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t client,
-                                uint32_t member, bool is_local, struct diagnosis_period period);
+                                uint32_t member, enum diagnosis_service service, struct diagnosis_period period);
 /* Why the member that was to be promoted, or to lead, has lagged. */
 bool diagnosis_explain_target(struct diagnosis_inquiry *inquiry, uint32_t parent,
                               const struct diagnosis_call *call, struct diagnosis_period period);
+/* Does the status only say that the member could not serve? */
+bool diagnosis_is_unavailability(enum base_status status);
 /* Returns false if the status only says that the member could not serve. */
 bool diagnosis_explain_refusal(struct diagnosis_inquiry *inquiry, uint32_t parent,
                                const struct diagnosis_call *call);

@@ -5,7 +5,7 @@
 #include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
 
-enum { RANGE_KEYS_MAX = 2 };
+enum { RANGE_KEYS_MAX = 2, MISSING_KEYS_MAX = 64 };
 
 /* One key of a read. */
 struct reading {
@@ -152,7 +152,13 @@ static void explain_lack(struct diagnosis_inquiry *inquiry, uint32_t parent, str
 
     const struct diagnosis_period since = {call_of(journal, write)->returned_ns, read->sent_ns};
     uint32_t first = inquiry->chain->count;
-    (void)diagnosis_explain_lag(inquiry, reason, read->member, since);
+    uint32_t writer = call_of(journal, write)->member;
+    bool has_other_writer = writer != 0 && diagnosis_are_of_different_clusters(journal, writer, read->member, since.from_ns);
+    if (has_other_writer) {
+        (void)diagnosis_explain_other_cluster(inquiry, reason, writer, read->member, since.from_ns);
+    } else {
+        (void)diagnosis_explain_lag(inquiry, reason, read->member, since);
+    }
     bool is_known = inquiry->chain->count > first && !inquiry->chain->reasons[first].is_aside;
     if (read->is_local && !is_known) {
         (void)diagnosis_add(inquiry, reason,
@@ -160,8 +166,10 @@ static void explain_lack(struct diagnosis_inquiry *inquiry, uint32_t parent, str
                             NULL);
     }
 
+    uint32_t leader = diagnosis_leader_at(journal, read->sent_ns);
     bool is_old_leader = diagnosis_state_at(journal, read->member, read->sent_ns)->role == RAFT_LEADER &&
-                         diagnosis_leader_at(journal, read->sent_ns) != read->member;
+                         leader != read->member &&
+                         !diagnosis_are_of_different_clusters(journal, read->member, leader, read->sent_ns);
     if (!read->is_local && is_old_leader) {
         (void)diagnosis_explain_old_leader(inquiry, reason, read->member, read->sent_ns);
     }
@@ -404,16 +412,25 @@ static const struct diagnosis_found *find_key(const struct diagnosis_read *read,
     return NULL;
 }
 
-/* Explains the last keys that were put and are missing, or else those that are old or have a lease. */
+/* Explains the last key that was put and is missing, or else those that are old or have a lease. A key that a client has
+ * deleted is seldom what a read of a range was about, so it counts only as the last resort. */
 static bool explain_range(struct diagnosis_inquiry *inquiry, uint32_t parent,
                           const struct diagnosis_call *call)
 {
     const struct diagnosis *journal = inquiry->journal;
     const struct diagnosis_read *read = call->read;
+    uint32_t missing_count = 0;
     for (uint32_t slot = journal->writes.count; read->is_whole && slot-- > 0;) {
         const struct diagnosis_write *write = &journal->writes.items[slot];
-        if (!write->is_delete && diagnosis_is_acknowledged(call_of(journal, write), call->sent_ns) &&
-            diagnosis_range_has(read->key, read->range_end, write->key) && !find_key(read, write->key)) {
+        if (write->is_delete || !diagnosis_is_acknowledged(call_of(journal, write), call->sent_ns) ||
+            !diagnosis_range_has(read->key, read->range_end, write->key) || find_key(read, write->key)) {
+            continue;
+        }
+
+        if (++missing_count > MISSING_KEYS_MAX) {
+            break;
+        }
+        if (inquiry->is_last_resort || !last_write(journal, write->key, call->sent_ns, end_of_writes(journal))->is_delete) {
             return explain_absent(inquiry, parent, (struct reading){call, write->key, NULL});
         }
     }

@@ -32,13 +32,15 @@ static struct diagnosis_period leadership_of(const struct diagnosis *diagnosis, 
     return diagnosis_period_of(diagnosis, leader, time_ns, lead_alike);
 }
 
-uint32_t diagnosis_leader_at(const struct diagnosis *diagnosis, uint64_t time_ns)
+/* With a member other than 0, only the leaders of that member's cluster count. */
+static uint32_t newest_leader(const struct diagnosis *diagnosis, uint32_t of_member, uint64_t time_ns)
 {
     uint32_t leader = 0;
     const struct diagnosis_state *newest = NULL;
     for (uint32_t member = 1; member <= sim_member_count(diagnosis->world); member++) {
         const struct diagnosis_state *state = diagnosis_state_at(diagnosis, member, time_ns);
-        if (state->role != RAFT_LEADER) {
+        if (state->role != RAFT_LEADER ||
+            (of_member != 0 && diagnosis_are_of_different_clusters(diagnosis, of_member, member, time_ns))) {
             continue;
         }
 
@@ -53,6 +55,11 @@ uint32_t diagnosis_leader_at(const struct diagnosis *diagnosis, uint64_t time_ns
         }
     }
     return leader;
+}
+
+uint32_t diagnosis_leader_at(const struct diagnosis *diagnosis, uint64_t time_ns)
+{
+    return newest_leader(diagnosis, 0, time_ns);
 }
 
 const struct diagnosis_state *diagnosis_last_election(const struct diagnosis *diagnosis,
@@ -80,8 +87,8 @@ const struct diagnosis_state *diagnosis_last_election(const struct diagnosis *di
     return last;
 }
 
-/* Returns the first state of the period in which a member campaigns for a term above this one, or NULL. */
-static const struct diagnosis_state *first_campaign(const struct diagnosis *diagnosis, uint64_t term,
+/* Returns the first state of the period in which a member of the leader's cluster campaigns for a higher term, or NULL. */
+static const struct diagnosis_state *first_campaign(const struct diagnosis *diagnosis, const struct diagnosis_state *leader,
                                                     struct diagnosis_period period, uint32_t *candidate)
 {
     const struct diagnosis_state *first = NULL;
@@ -90,7 +97,7 @@ static const struct diagnosis_state *first_campaign(const struct diagnosis *diag
         for (const struct diagnosis_state *state = own->states.items;
              state < own->states.items + own->states.count; state++) {
             bool is_within = period.from_ns <= state->from_ns && state->from_ns <= period.to_ns;
-            if (state->role == RAFT_CANDIDATE && state->term > term && is_within &&
+            if (state->role == RAFT_CANDIDATE && state->cluster_id == leader->cluster_id && state->term > leader->term && is_within &&
                 (!first || state->from_ns < first->from_ns)) {
                 first = state;
                 *candidate = member;
@@ -145,7 +152,7 @@ static bool explain_deposition(struct diagnosis_inquiry *inquiry, uint32_t paren
     uint64_t ended_ns = led.to_ns < time_ns ? led.to_ns : time_ns;
     uint32_t candidate = 0;
     const struct diagnosis_state *campaign =
-        first_campaign(journal, diagnosis_state_at(journal, leader, elected_ns)->term,
+        first_campaign(journal, diagnosis_state_at(journal, leader, elected_ns),
                        (struct diagnosis_period){elected_ns, ended_ns}, &candidate);
 
     const struct diagnosis_period last = silence_before(journal, ended_ns);
@@ -208,6 +215,11 @@ bool diagnosis_explain_succession(struct diagnosis_inquiry *inquiry, uint32_t pa
     uint32_t winner = 0;
     (void)diagnosis_last_election(inquiry->journal, (struct diagnosis_period){elected_ns, elected_ns},
                                   &winner, &count);
+    if (diagnosis_are_of_different_clusters(inquiry->journal, previous, winner, elected_ns) &&
+        leadership_of(inquiry->journal, previous, before->from_ns).to_ns > elected_ns) {
+        return false; /* Each leads a cluster of its own. */
+    }
+
     const uint64_t receiver = winner;
     const struct diagnosis_mark *handover = diagnosis_last_mark(inquiry->journal, SIM_EVENT_SEND, &receiver,
                                                                 silence_before(inquiry->journal, elected_ns));
@@ -411,7 +423,7 @@ bool diagnosis_explain_old_leader(struct diagnosis_inquiry *inquiry, uint32_t pa
 {
     const struct diagnosis *journal = inquiry->journal;
     const struct diagnosis_state *state = diagnosis_state_at(journal, member, time_ns);
-    uint32_t newest = diagnosis_leader_at(journal, time_ns);
+    uint32_t newest = newest_leader(journal, member, time_ns);
     if (state->role != RAFT_LEADER || sim_world_can(journal->world, SIM_CAN_SEVERAL_LEADERS)) {
         return false;
     }
@@ -508,10 +520,9 @@ bool diagnosis_explain_commit(struct diagnosis_inquiry *inquiry, const struct di
 static bool explain_rival(struct diagnosis_inquiry *inquiry, uint32_t leader, uint64_t time_ns)
 {
     const struct diagnosis *journal = inquiry->journal;
-    uint64_t term = diagnosis_state_at(journal, leader, time_ns)->term;
     uint32_t candidate = 0;
     const struct diagnosis_state *campaign =
-        first_campaign(journal, term,
+        first_campaign(journal, diagnosis_state_at(journal, leader, time_ns),
                        (struct diagnosis_period){leadership_of(journal, leader, time_ns).from_ns, time_ns},
                        &candidate);
     if (campaign) {
@@ -547,8 +558,8 @@ void diagnosis_explain_role(struct diagnosis_inquiry *inquiry, uint32_t member, 
         return;
     }
     if (member != 0 && member != leader &&
-        (diagnosis_explain_stuck(inquiry, 0, member, time_ns) ||
-         diagnosis_explain_unled(inquiry, 0, member, time_ns))) {
+        (diagnosis_explain_unable(inquiry, 0, member, DIAGNOSIS_FOR_QUORUM, time_ns) ||
+         (leader != 0 && diagnosis_explain_other_cluster(inquiry, 0, member, leader, time_ns)))) {
         return;
     }
 
@@ -567,7 +578,7 @@ void diagnosis_explain_role(struct diagnosis_inquiry *inquiry, uint32_t member, 
 void diagnosis_explain_term(struct diagnosis_inquiry *inquiry, uint32_t member, uint64_t time_ns)
 {
     const struct diagnosis *journal = inquiry->journal;
-    uint32_t leader = diagnosis_leader_at(journal, time_ns);
+    uint32_t leader = newest_leader(journal, member, time_ns);
     const struct diagnosis_state *own = diagnosis_state_at(journal, member, time_ns);
     if (leader != 0 && own->is_up && own->term == diagnosis_state_at(journal, leader, time_ns)->term) {
         explain_sound_leader(inquiry, leader, time_ns);

@@ -1,5 +1,5 @@
-/* Keeps each member's states, and answers why a member does not work or lags: it is down or paused, waits for its disk,
- * is cut off, or belongs to another cluster. */
+/* Keeps each member's states, and answers why a member is down, is out of a peer's reach, belongs to another cluster, or
+ * lags. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
 #include "sim/world/trace/call_text.h"
@@ -25,6 +25,9 @@ static void take_start(struct diagnosis *diagnosis, const struct sim_machine *ma
     const char *token =
         machine->as_member.boot.token ? machine->as_member.boot.token : machine->options.token;
     state->token = diagnosis_copy_text(diagnosis, base_bytes_of(token));
+    if (machine->as_member.boot.has_peers) {
+        state->peer_count = machine->as_member.boot.peer_count;
+    }
     if (machine->as_member.restore) {
         state->start = DIAGNOSIS_START_RESTORED;
         state->marks_compacted = machine->as_member.restore->mark_compacted;
@@ -144,15 +147,14 @@ diagnosis_period_of(const struct diagnosis *diagnosis, uint32_t member, uint64_t
 
 /* --- a member that does not work --- */
 
-bool diagnosis_is_stuck(const struct diagnosis_inquiry *inquiry, uint32_t member, uint64_t time_ns)
-{
-    const struct diagnosis_state *state = diagnosis_state_at(inquiry->journal, member, time_ns);
-    return !state->is_up || state->is_paused || diagnosis_is_blocked_by_disk(inquiry, member, time_ns);
-}
-
 static bool are_equally_up(const struct diagnosis_state *a, const struct diagnosis_state *b)
 {
     return a->is_up == b->is_up && a->started_ns == b->started_ns;
+}
+
+struct diagnosis_period diagnosis_run_of(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns)
+{
+    return diagnosis_period_of(diagnosis, member, time_ns, are_equally_up);
 }
 
 static bool explain_disk_loss(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
@@ -283,36 +285,48 @@ const struct diagnosis_call *diagnosis_find_addition(const struct diagnosis *dia
     return NULL;
 }
 
-static void explain_down(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
-                         uint64_t time_ns)
+bool diagnosis_explain_unstarted(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                                 uint64_t time_ns)
 {
     const struct diagnosis *journal = inquiry->journal;
-    const struct diagnosis_state *state = diagnosis_state_at(journal, member, time_ns);
-    if (!state->has_started) {
-        uint64_t started_ns = DIAGNOSIS_NEVER;
-        for (uint32_t slot = journal->members[member].states.count; slot-- > 0;) {
-            if (journal->members[member].states.items[slot].has_started) {
-                started_ns = journal->members[member].states.items[slot].from_ns;
-            }
-        }
-        const struct diagnosis_call *addition = diagnosis_find_addition(journal, member, time_ns);
-        (void)diagnosis_add(inquiry, parent,
-                            (struct diagnosis_reason){.kind = addition ? DIAGNOSIS_ONLY_ADDED
-                                                                       : DIAGNOSIS_NOT_STARTED,
-                                                      .machine = member,
-                                                      .line = addition ? addition->line : 0,
-                                                      .from_ns = addition ? addition->returned_ns : 0,
-                                                      .to_ns = diagnosis_end(inquiry, started_ns)},
-                            NULL);
-        return;
+    if (diagnosis_state_at(journal, member, time_ns)->has_started) {
+        return false;
     }
 
-    const struct diagnosis_period down = diagnosis_period_of(journal, member, time_ns, are_equally_up);
+    uint64_t started_ns = DIAGNOSIS_NEVER;
+    for (uint32_t slot = journal->members[member].states.count; slot-- > 0;) {
+        if (journal->members[member].states.items[slot].has_started) {
+            started_ns = journal->members[member].states.items[slot].from_ns;
+        }
+    }
+
+    struct diagnosis_reason reason = {.kind = DIAGNOSIS_NOT_STARTED,
+                                      .machine = member,
+                                      .to_ns = diagnosis_end(inquiry, started_ns)};
+    const struct diagnosis_call *addition = diagnosis_find_addition(journal, member, time_ns);
+    if (addition) {
+        reason.kind = DIAGNOSIS_ONLY_ADDED;
+        reason.line = addition->line;
+        reason.from_ns = addition->returned_ns;
+    }
+    (void)diagnosis_add(inquiry, parent, reason, NULL);
+    return true;
+}
+
+bool diagnosis_explain_down(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                            uint64_t time_ns)
+{
+    const struct diagnosis_state *state = diagnosis_state_at(inquiry->journal, member, time_ns);
+    if (!state->has_started || state->is_up) {
+        return false;
+    }
+
+    const struct diagnosis_period down = diagnosis_run_of(inquiry->journal, member, time_ns);
     const struct diagnosis_period moment = {down.from_ns, down.from_ns};
     bool has_own_words = state->last_words && state->end != MEMBER_END_STOPPED;
     if (!has_own_words &&
         diagnosis_explain_faults(inquiry, parent, member, SIM_HINDERS_PROCESS, SIM_DEGREE_BLOCKS, moment)) {
-        return;
+        return true;
     }
 
     struct diagnosis_reason reason = {.kind = DIAGNOSIS_DOWN,
@@ -326,23 +340,7 @@ static void explain_down(struct diagnosis_inquiry *inquiry, uint32_t parent, uin
     if (exit != 0 && state->last_words && !explain_named_cause(inquiry, exit, member, down.from_ns)) {
         explain_exit(inquiry, exit, member, down.from_ns);
     }
-}
-
-bool diagnosis_explain_stuck(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
-                             uint64_t time_ns)
-{
-    const struct diagnosis_state *state = diagnosis_state_at(inquiry->journal, member, time_ns);
-    if (!state->is_up) {
-        explain_down(inquiry, parent, member, time_ns);
-        return true;
-    }
-    if (state->is_paused) {
-        (void)diagnosis_explain_faults(inquiry, parent, member, SIM_HINDERS_CPU, SIM_DEGREE_BLOCKS,
-                                       (struct diagnosis_period){time_ns, time_ns});
-        return true;
-    }
-
-    return diagnosis_explain_disk_wait(inquiry, parent, member, time_ns);
+    return true;
 }
 
 /* --- a member and its peers --- */
@@ -361,7 +359,7 @@ uint32_t diagnosis_add_start(struct diagnosis_inquiry *inquiry, uint32_t parent,
                          NULL);
 }
 
-static bool are_of_different_clusters(const struct diagnosis *diagnosis, uint32_t member, uint32_t peer,
+bool diagnosis_are_of_different_clusters(const struct diagnosis *diagnosis, uint32_t member, uint32_t peer,
                                       uint64_t time_ns)
 {
     uint64_t own = diagnosis_state_at(diagnosis, member, time_ns)->cluster_id;
@@ -374,7 +372,7 @@ bool diagnosis_is_available(const struct diagnosis_inquiry *inquiry, uint32_t me
 {
     return !diagnosis_is_stuck(inquiry, peer, time_ns) &&
            !diagnosis_is_cut(inquiry->journal, member, peer, time_ns) &&
-           !are_of_different_clusters(inquiry->journal, member, peer, time_ns);
+           !diagnosis_are_of_different_clusters(inquiry->journal, member, peer, time_ns);
 }
 
 /* The first state with the cluster id that the member has at this time. A later start reads that id from the disk. */
@@ -413,10 +411,43 @@ static void add_token(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32
     }
 }
 
+static void add_peers(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member, uint64_t time_ns)
+{
+    const struct diagnosis_state *first = founding_state(inquiry->journal, member, time_ns);
+    (void)diagnosis_add(inquiry, parent,
+                        (struct diagnosis_reason){.kind = DIAGNOSIS_PEERS,
+                                                  .machine = member,
+                                                  .line = first->started_line,
+                                                  .from_ns = first->started_ns,
+                                                  .count = first->peer_count},
+                        NULL);
+}
+
+/* The cluster id is a hash of the list of peers. Two lists differ if their lengths do, or if each has only its owner. */
+static bool explain_peer_lists(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member, uint32_t peer,
+                               uint64_t time_ns)
+{
+    uint32_t own_count = founding_state(inquiry->journal, member, time_ns)->peer_count;
+    uint32_t other_count = founding_state(inquiry->journal, peer, time_ns)->peer_count;
+    uint32_t usual_count = diagnosis_options(inquiry->journal, 0).members;
+    bool is_one_alone = own_count == 1 || other_count == 1;
+    if (!is_one_alone && (own_count != 0 ? own_count : usual_count) == (other_count != 0 ? other_count : usual_count)) {
+        return false;
+    }
+
+    if (own_count != 0) {
+        add_peers(inquiry, parent, member, time_ns);
+    }
+    if (other_count != 0) {
+        add_peers(inquiry, parent, peer, time_ns);
+    }
+    return true;
+}
+
 bool diagnosis_explain_other_cluster(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
                                      uint32_t peer, uint64_t time_ns)
 {
-    if (!are_of_different_clusters(inquiry->journal, member, peer, time_ns)) {
+    if (!diagnosis_are_of_different_clusters(inquiry->journal, member, peer, time_ns)) {
         return false;
     }
 
@@ -434,6 +465,10 @@ bool diagnosis_explain_other_cluster(struct diagnosis_inquiry *inquiry, uint32_t
     if (strcmp(own_token, other_token) != 0) {
         add_token(inquiry, reason, member, time_ns);
         add_token(inquiry, reason, peer, time_ns);
+        return true;
+    }
+
+    if (explain_peer_lists(inquiry, reason, member, peer, time_ns)) {
         return true;
     }
 
@@ -468,7 +503,8 @@ bool diagnosis_explain_lag_at(struct diagnosis_inquiry *inquiry, uint32_t parent
                diagnosis_explain_by_request(inquiry, parent,
                                             diagnosis_last_request(inquiry->journal, WIRE_MEMBER_REMOVE,
                                                                    member,
-                                                                   (struct diagnosis_period){0, time_ns}));
+                                                                   (struct diagnosis_period){0, time_ns})) ||
+               diagnosis_explain_unable(inquiry, parent, member, DIAGNOSIS_FOR_LOG, time_ns);
     }
     return diagnosis_explain_quorum(inquiry, parent, member, time_ns);
 }

@@ -9,6 +9,8 @@
 
 enum { LISTED_MEMBERS_MAX = 3, EXAMINED_WRITES_MAX = 1 << 22, USUAL_SOCKET_BUFFER_BYTES = 64 << 10 };
 
+#define OLD_NS UINT64_C(10000000000)
+
 static struct diagnosis_inquiry inquiry_of(const struct diagnosis *diagnosis, struct diagnosis_chain *chain)
 {
     return (struct diagnosis_inquiry){.journal = diagnosis,
@@ -182,7 +184,7 @@ static void explain_write_gap(struct diagnosis_inquiry *inquiry, struct diagnosi
     if (leader == 0) {
         (void)diagnosis_explain_no_leader(inquiry, reason, 0, middle_ns);
     } else if (!diagnosis_explain_election(inquiry, reason, gap)) {
-        (void)diagnosis_explain_unserved(inquiry, reason, 0, leader, false, gap);
+        (void)diagnosis_explain_unserved(inquiry, reason, 0, leader, DIAGNOSIS_FOR_QUORUM, gap);
     }
 }
 
@@ -247,6 +249,17 @@ static void explain_progress(struct diagnosis_inquiry *inquiry, uint64_t members
     }
 }
 
+/* A member that runs is explained only if it was to exit, and then by what may hold it up. */
+static void explain_process(struct diagnosis_inquiry *inquiry, uint32_t member, uint64_t time_ns)
+{
+    if (diagnosis_is_stopping(inquiry->journal, member, time_ns)) {
+        (void)diagnosis_explain_unable(inquiry, 0, member, DIAGNOSIS_FOR_LOCAL, time_ns);
+    } else if (diagnosis_state_at(inquiry->journal, member, time_ns)->is_up) {
+        return;
+    }
+    (void)diagnosis_explain_stuck(inquiry, 0, member, time_ns);
+}
+
 static bool has_exited(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns)
 {
     const struct diagnosis_state *state = diagnosis_state_at(diagnosis, member, time_ns);
@@ -270,8 +283,7 @@ static void explain_health(struct diagnosis_inquiry *inquiry, uint64_t time_ns)
             (void)diagnosis_explain_stuck(inquiry, 0, member, time_ns);
         } else if (!is_known && is_in_cluster(journal, member, time_ns)) {
             is_known = diagnosis_explain_old_leader(inquiry, 0, member, time_ns) ||
-                       diagnosis_explain_stuck(inquiry, 0, member, time_ns) ||
-                       diagnosis_explain_unled(inquiry, 0, member, time_ns);
+                       diagnosis_explain_unable(inquiry, 0, member, DIAGNOSIS_FOR_QUORUM, time_ns);
         }
     }
     if (inquiry->chain->count == first) {
@@ -290,6 +302,40 @@ bool diagnosis_has_failed(const struct diagnosis *diagnosis, struct diagnosis_qu
                                       sim_world_now(diagnosis->world));
 }
 
+/* A success of the same client outdates a failure. So does any client's success long after a refusal, since a refusal
+ * concerns only its own request. A member that could not serve may have kept a task from its work for good. */
+static bool is_outdated(const struct diagnosis *diagnosis, const struct diagnosis_call *old, uint64_t time_ns)
+{
+    bool concerns_only_itself = !diagnosis_is_unavailability(old->status);
+    for (const struct diagnosis_call *call = old + 1; call < diagnosis->calls.items + diagnosis->calls.count; call++) {
+        if (call->origin != DIAGNOSIS_BY_SCRIPT || call->sent_ns < old->returned_ns ||
+            !diagnosis_is_acknowledged(call, time_ns)) {
+            continue;
+        }
+        if (call->client == old->client || (concerns_only_itself && call->sent_ns - old->returned_ns > OLD_NS)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool diagnosis_may_matter(const struct diagnosis *diagnosis, struct diagnosis_question question)
+{
+    if (question.topic != DIAGNOSIS_OF_CALL) {
+        return true;
+    }
+
+    const struct diagnosis_call *call = &diagnosis->calls.items[question.subject - 1];
+    uint64_t now_ns = sim_world_now(diagnosis->world);
+    if (call->returned_ns > now_ns) {
+        return now_ns - call->sent_ns >= inquiry_of(diagnosis, NULL).short_ns;
+    }
+    if (call->status == BASE_OK) {
+        return now_ns - call->returned_ns <= OLD_NS;
+    }
+    return !is_outdated(diagnosis, call, now_ns);
+}
+
 /* Such a setting is the first suspect in any failure, so it comes before what the failure itself shows. */
 static void explain_hazard(struct diagnosis_inquiry *inquiry)
 {
@@ -305,6 +351,7 @@ void diagnosis_ask(const struct diagnosis *diagnosis, struct diagnosis_question 
                    struct diagnosis_chain *chain)
 {
     struct diagnosis_inquiry inquiry = inquiry_of(diagnosis, chain);
+    inquiry.is_last_resort = question.is_last_resort;
     explain_hazard(&inquiry);
     uint32_t first = chain->count;
     uint32_t subject = (uint32_t)question.subject;
@@ -336,6 +383,11 @@ void diagnosis_ask(const struct diagnosis *diagnosis, struct diagnosis_question 
     case DIAGNOSIS_OF_LEASE:
         (void)diagnosis_explain_lease(&inquiry, 0, (int64_t)question.subject, time_ns);
         break;
+    case DIAGNOSIS_OF_LEASE_END:
+        if (diagnosis_lease_end_ns(diagnosis, (int64_t)question.subject, chain->time_ns) != DIAGNOSIS_NEVER) {
+            (void)diagnosis_explain_lease_end(&inquiry, 0, (int64_t)question.subject, chain->time_ns);
+        }
+        break;
     case DIAGNOSIS_OF_LEADER:
     case DIAGNOSIS_OF_ROLE:
         diagnosis_explain_role(&inquiry, subject, time_ns);
@@ -344,9 +396,7 @@ void diagnosis_ask(const struct diagnosis *diagnosis, struct diagnosis_question 
         diagnosis_explain_term(&inquiry, subject, time_ns);
         break;
     case DIAGNOSIS_OF_PROCESS:
-        if (!diagnosis_state_at(diagnosis, subject, time_ns)->is_up) {
-            (void)diagnosis_explain_stuck(&inquiry, 0, subject, time_ns);
-        }
+        explain_process(&inquiry, subject, time_ns);
         break;
     case DIAGNOSIS_OF_PROGRESS:
         explain_progress(&inquiry, question.subject, time_ns);
@@ -437,8 +487,7 @@ static void explain_lease_finding(struct diagnosis_inquiry *inquiry, const struc
 static void explain_stall(struct diagnosis_inquiry *inquiry, uint32_t member)
 {
     uint64_t time_ns = inquiry->chain->time_ns;
-    if (member == 0 || !(diagnosis_explain_stuck(inquiry, 0, member, time_ns) ||
-                         diagnosis_explain_unled(inquiry, 0, member, time_ns))) {
+    if (member == 0 || !diagnosis_explain_unable(inquiry, 0, member, DIAGNOSIS_FOR_QUORUM, time_ns)) {
         explain_health(inquiry, time_ns);
     }
 

@@ -66,10 +66,16 @@ enum diagnosis_kind {
     DIAGNOSIS_DISK_LOSS,     /* The member lost unsynced data at from_ns. */
     DIAGNOSIS_OTHER_CLUSTER, /* The member's cluster id is not that of `peer`. */
     DIAGNOSIS_TOKEN,         /* The member was started at from_ns with the token in `quote`. */
+    DIAGNOSIS_PEERS,         /* The member was bootstrapped at from_ns with `count` peers, itself included. */
     DIAGNOSIS_KEPT_ID,       /* Likewise, but its cluster id stayed that of an earlier start. */
     DIAGNOSIS_BEHIND,        /* The member has applied entry `number`, and `peer` entry `other_number`. */
     DIAGNOSIS_AT_REVISION,   /* The member is at `number`, and was asked for `other_number`. */
     DIAGNOSIS_LAST_REVISION, /* Likewise, but `number` is only that of the last reply to any client. */
+
+    /* serving.c. `machine` is the member. */
+    DIAGNOSIS_STOPPING,       /* The member was told to stop at from_ns, and ran until to_ns. */
+    DIAGNOSIS_UNANNOUNCED,    /* Since its start at from_ns. */
+    DIAGNOSIS_NEEDS_SNAPSHOT, /* `peer` has begun the last of `count` transfers; the first began at from_ns. */
 
     /* leaders.c. `number` is a term. */
     DIAGNOSIS_NO_LEADER, /* `machine` knows none from from_ns to to_ns. */

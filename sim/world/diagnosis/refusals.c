@@ -292,7 +292,10 @@ static void explain_learners(struct diagnosis_inquiry *inquiry, uint32_t parent,
                 reason.line = addition->line;
                 reason.from_ns = addition->returned_ns;
             }
-            (void)diagnosis_add(inquiry, parent, reason, NULL);
+            uint32_t number = diagnosis_add(inquiry, parent, reason, NULL);
+            if (number != 0 && learner != call->member) { /* Why it has not been promoted. */
+                (void)diagnosis_explain_unable(inquiry, number, learner, DIAGNOSIS_FOR_LOG, call->returned_ns);
+            }
         }
     }
 }
@@ -321,7 +324,7 @@ static void explain_removal(struct diagnosis_inquiry *inquiry, uint32_t parent,
 
 /* --- by status --- */
 
-static bool is_unavailability(enum base_status status)
+bool diagnosis_is_unavailability(enum base_status status)
 {
     return status == BASE_TIMEOUT || status == BASE_TIMEOUT_LEADER_FAIL ||
            status == BASE_TIMEOUT_CONNECTION_LOST || status == BASE_LEADER_CHANGED ||
@@ -378,12 +381,12 @@ bool diagnosis_explain_refusal(struct diagnosis_inquiry *inquiry, uint32_t paren
     call = &ended;
 
     enum base_status status = call->status;
-    bool is_transfer = call->kind == WIRE_MOVE_LEADER && is_unavailability(status);
+    bool is_transfer = call->kind == WIRE_MOVE_LEADER && diagnosis_is_unavailability(status);
     if (is_transfer || status == BASE_TIMEOUT_LEADER_TRANSFER || status == BASE_LEARNER_NOT_READY) {
         const struct diagnosis_period open = {call->sent_ns, call->returned_ns};
         return diagnosis_explain_target(inquiry, parent, call, open) || status == BASE_LEARNER_NOT_READY;
     }
-    if (is_unavailability(status)) {
+    if (diagnosis_is_unavailability(status)) {
         return false;
     }
 

@@ -8,8 +8,13 @@ enum { MOMENTS_MAX = 64, SLOW_REPLY_NS = 100000000, LISTED_ENDPOINTS_MAX = 5 };
 
 struct service {
     uint32_t client, member;
-    bool is_local;
+    enum diagnosis_service kind;
 };
+
+static enum diagnosis_service service_of(const struct diagnosis_call *call)
+{
+    return call->is_local ? DIAGNOSIS_FOR_LOCAL : DIAGNOSIS_FOR_QUORUM;
+}
 
 /* --- the member --- */
 
@@ -28,8 +33,7 @@ static bool explain_moment(struct diagnosis_inquiry *inquiry, uint32_t parent, s
         diagnosis_explain_cut(inquiry, parent, service.client, service.member, time_ns)) {
         return true;
     }
-    return diagnosis_explain_stuck(inquiry, parent, service.member, time_ns) ||
-           (!service.is_local && diagnosis_explain_unled(inquiry, parent, service.member, time_ns));
+    return diagnosis_explain_unable(inquiry, parent, service.member, service.kind, time_ns);
 }
 
 /* Asks without adding to the chain. */
@@ -46,7 +50,7 @@ static uint64_t earlier_change(uint64_t candidate_ns, uint64_t after_ns, uint64_
     return candidate_ns > after_ns && candidate_ns < next_ns ? candidate_ns : next_ns;
 }
 
-/* The next time at which a fault begins, a member changes its state or a wait for a disk begins. */
+/* The next time at which a fault begins, a member changes its state, or a wait for a disk or a snapshot begins. */
 static uint64_t next_change_ns(const struct diagnosis_inquiry *inquiry, uint64_t time_ns)
 {
     const struct diagnosis *journal = inquiry->journal;
@@ -62,15 +66,19 @@ static uint64_t next_change_ns(const struct diagnosis_inquiry *inquiry, uint64_t
                 next_ns = earlier_change(wait->from_ns, time_ns, next_ns);
             }
         }
+        for (uint32_t slot = 0; slot < own->transfers.count; slot++) {
+            next_ns = earlier_change(own->transfers.items[slot].period.from_ns, time_ns, next_ns);
+        }
         next_ns = earlier_change(diagnosis_blocked_since(journal, member), time_ns, next_ns);
     }
     return next_ns;
 }
 
 bool diagnosis_explain_unserved(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t client,
-                                uint32_t member, bool is_local, struct diagnosis_period period)
+                                uint32_t member, enum diagnosis_service kind, struct diagnosis_period period)
 {
-    const struct service service = {client, member, is_local};
+    const struct service service = {client, member, kind};
+    bool is_local = kind != DIAGNOSIS_FOR_QUORUM;
     struct diagnosis_inquiry own = *inquiry;
     own.short_ns = (period.to_ns - period.from_ns) / 4;
 
@@ -85,6 +93,7 @@ bool diagnosis_explain_unserved(struct diagnosis_inquiry *inquiry, uint32_t pare
     /* What was in the way at first and still is, is said as it is at the end. */
     bool is_from_start = time_ns == period.from_ns || time_ns >= period.to_ns;
     bool is_stuck_later = time_ns < period.to_ns && !diagnosis_is_stuck(&own, member, time_ns) &&
+                          !diagnosis_is_stopping(own.journal, member, time_ns) &&
                           diagnosis_is_stuck(&own, member, period.to_ns);
     if (is_from_start && !is_stuck_later && explain_moment(&own, parent, service, period.to_ns)) {
         return true;
@@ -140,7 +149,7 @@ static bool has_led_or_followed(const struct diagnosis_state *state)
     return state->leader_id != 0 || state->role == RAFT_LEADER;
 }
 
-/* A member accepts no client until it has had a leader since its start. */
+/* Returns whether the member has had a leader since its start. */
 static bool has_joined(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns)
 {
     const struct diagnosis_member *own = &diagnosis->members[member];
@@ -152,6 +161,17 @@ static bool has_joined(const struct diagnosis *diagnosis, uint32_t member, uint6
         }
     }
     return false;
+}
+
+/* Where Faultline has not seen a member's announcement fail, only a member that has never had a leader needs one. */
+static enum diagnosis_service service_to_connect(const struct diagnosis_inquiry *inquiry, uint32_t member,
+                                                 uint64_t time_ns)
+{
+    const struct service connection = {0, member, DIAGNOSIS_FOR_CONNECTION};
+    if (has_joined(inquiry->journal, member, time_ns) || is_hindered(inquiry, connection, time_ns)) {
+        return DIAGNOSIS_FOR_CONNECTION;
+    }
+    return DIAGNOSIS_FOR_QUORUM;
 }
 
 /* The client pauses between its attempts to connect, for up to two minutes. */
@@ -169,8 +189,8 @@ static bool explain_backoff(struct diagnosis_inquiry *inquiry, uint32_t parent,
                                                               .from_ns = call->dialled_ns},
                                     NULL);
     if (reason != 0) {
-        bool is_local = has_joined(inquiry->journal, call->dialled_member, call->dialled_ns);
-        (void)explain_moment(inquiry, reason, (struct service){call->client, call->dialled_member, is_local},
+        enum diagnosis_service kind = service_to_connect(inquiry, call->dialled_member, call->dialled_ns);
+        (void)explain_moment(inquiry, reason, (struct service){call->client, call->dialled_member, kind},
                              call->dialled_ns);
     }
     return true;
@@ -183,8 +203,8 @@ static void explain_unconnected(struct diagnosis_inquiry *inquiry, uint32_t pare
     uint32_t count = 0;
     for (uint32_t member = 1; member <= SIM_MEMBERS_MAX && count < LISTED_ENDPOINTS_MAX; member++) {
         if ((call->endpoints & diagnosis_bit(member)) != 0) {
-            bool is_local = has_joined(inquiry->journal, member, period.to_ns);
-            is_known |= diagnosis_explain_unserved(inquiry, parent, call->client, member, is_local, period);
+            enum diagnosis_service kind = service_to_connect(inquiry, member, period.to_ns);
+            is_known |= diagnosis_explain_unserved(inquiry, parent, call->client, member, kind, period);
             count++;
         }
     }
@@ -269,7 +289,7 @@ static void explain_staying(struct diagnosis_inquiry *inquiry, uint32_t parent,
 
     for (uint32_t other = 1; other <= sim_member_count(journal->world); other++) {
         bool is_endpoint = other != call->member && (call->endpoints & diagnosis_bit(other)) != 0;
-        if (is_endpoint && !is_hindered(inquiry, (struct service){call->client, other, false}, time_ns)) {
+        if (is_endpoint && !is_hindered(inquiry, (struct service){call->client, other, DIAGNOSIS_FOR_QUORUM}, time_ns)) {
             (void)diagnosis_add(inquiry, parent,
                                 (struct diagnosis_reason){.kind = DIAGNOSIS_NO_PINGS,
                                                           .machine = call->client,
@@ -298,7 +318,7 @@ static void explain_silent_watch(struct diagnosis_inquiry *inquiry, uint32_t par
                                  const struct diagnosis_call *watch, struct diagnosis_period period)
 {
     const struct diagnosis *journal = inquiry->journal;
-    if (explain_moment(inquiry, parent, (struct service){watch->client, watch->member, true}, period.to_ns)) {
+    if (explain_moment(inquiry, parent, (struct service){watch->client, watch->member, DIAGNOSIS_FOR_LOCAL}, period.to_ns)) {
         explain_staying(inquiry, parent, watch, period.to_ns);
         return;
     }
@@ -321,7 +341,7 @@ static void explain_silent_watch(struct diagnosis_inquiry *inquiry, uint32_t par
                                           reason == 0 ||
                                               diagnosis_explain_lag(inquiry, reason, watch->member, since));
         explain_leaderless_watch(inquiry, parent, watch, period.to_ns);
-    } else if (!diagnosis_explain_unled(inquiry, parent, watch->member, period.to_ns) &&
+    } else if (!diagnosis_explain_unable(inquiry, parent, watch->member, DIAGNOSIS_FOR_QUORUM, period.to_ns) &&
                !diagnosis_explain_unchanged(inquiry, parent, watch, period.to_ns)) {
         (void)diagnosis_explain_slowness(inquiry, parent, diagnosis_bit(watch->member), watch->client,
                                          period);
@@ -370,11 +390,11 @@ static void explain_silence(struct diagnosis_inquiry *inquiry, uint32_t parent,
     /* A retry that has only just been sent is not what has taken the time. */
     struct diagnosis_period last = {call->attempted_ns, period.to_ns};
     bool is_known =
-        diagnosis_explain_unserved(inquiry, parent, call->client, call->member, call->is_local, last);
+        diagnosis_explain_unserved(inquiry, parent, call->client, call->member, service_of(call), last);
     if (!is_known && call->attempted_ns > period.from_ns) {
         is_known = diagnosis_explain_unserved(inquiry, parent, call->client,
                                               call->earlier_member != 0 ? call->earlier_member : call->member,
-                                              call->is_local, period);
+                                              service_of(call), period);
     }
 
     if (call->origin == DIAGNOSIS_BY_KEEPER && call->answered_ns > period.to_ns &&
@@ -488,7 +508,7 @@ bool diagnosis_explain_failure(struct diagnosis_inquiry *inquiry, uint32_t paren
             member = call->earlier_member;
         }
         bool is_known =
-            diagnosis_explain_unserved(inquiry, number, call->client, member, call->is_local, period);
+            diagnosis_explain_unserved(inquiry, number, call->client, member, service_of(call), period);
         if (reason.kind == DIAGNOSIS_SLOW_REPLY) {
             return diagnosis_keep_if_explained(inquiry, number, is_known);
         }

@@ -73,12 +73,19 @@ static const char *const sentences[] = {
     [DIAGNOSIS_DISK_LOSS] = "the disk of {m} lost unsynced data at {from}",
     [DIAGNOSIS_OTHER_CLUSTER] = "{m} has another cluster id than {p}",
     [DIAGNOSIS_TOKEN] = "{m} was started with the token {quote} {at}",
+    [DIAGNOSIS_PEERS] = "{m} was bootstrapped {at} with {peers}",
     [DIAGNOSIS_KEPT_ID] =
         "{m} kept the cluster id in its data when it was started with the token {quote} {at}",
     [DIAGNOSIS_BEHIND] = "{m} has reported entry {n} as applied, and the leader {p} entry {other}",
     [DIAGNOSIS_LAST_REVISION] =
         "the watch waits for revision {other}, but the cluster's last reply had revision {n}",
     [DIAGNOSIS_AT_REVISION] = "the watch waits for revision {other}, but {m} is at {n}",
+
+    [DIAGNOSIS_STOPPING] = "{m} was told to stop {at}, and [is still shutting down|was shutting down until {to}]",
+    [DIAGNOSIS_UNANNOUNCED] = ("{m} [accepts|accepted] no client: it [has|had] not yet announced itself to the "
+                               "cluster since its start"),
+    [DIAGNOSIS_NEEDS_SNAPSHOT] = ("{m} [is|was] behind and [needs|needed] a snapshot, but [has|had] not acknowledged "
+                                  "{transfers}"),
 
     [DIAGNOSIS_NO_LEADER] = "{m} [knows no leader|knew no leader from {from} to {to}]",
     [DIAGNOSIS_FOLLOWS] = "{m} [follows {p}|followed {p} until {to}]",
@@ -233,7 +240,8 @@ static bool is_past(const struct diagnosis_reason *reason)
     bool is_moment = kind == DIAGNOSIS_NOT_CONNECTED || kind == DIAGNOSIS_NEWLY_CONNECTED ||
                      kind == DIAGNOSIS_STILL_LEADS || kind == DIAGNOSIS_UNELECTED ||
                      kind == DIAGNOSIS_TOO_FEW_UP || kind == DIAGNOSIS_NO_QUORUM ||
-                     kind == DIAGNOSIS_NO_QUORUM_ANYWHERE;
+                     kind == DIAGNOSIS_NO_QUORUM_ANYWHERE || kind == DIAGNOSIS_UNANNOUNCED ||
+                     kind == DIAGNOSIS_NEEDS_SNAPSHOT;
     return reason->is_past || (!is_moment && reason->to_ns != DIAGNOSIS_LASTS);
 }
 
@@ -322,6 +330,18 @@ static void put_term(struct writer *writer, const char *lead, uint64_t term)
     if (term != 0) {
         sim_text_add(&writer->text, "%s term %" PRIu64, lead, term);
     }
+}
+
+static void put_transfers(struct writer *writer)
+{
+    const struct diagnosis_reason *reason = writer->reason;
+    if (reason->count == 1) {
+        put_machine(writer, "the transfer that ", reason->peer);
+        sim_text_add(&writer->text, " began at ");
+    } else {
+        sim_text_add(&writer->text, "any of %" PRIu32 " transfers since ", reason->count);
+    }
+    put_time(writer, reason->from_ns);
 }
 
 static bool is_named(const char *name, size_t length, const char *wanted)
@@ -429,6 +449,12 @@ static bool put_raft_field(struct writer *writer, const char *name, size_t lengt
         static const char *const verbs[2][2] = {{"are", "is"}, {"were", "was"}};
         sim_text_add(&writer->text, "voter%s %s", reason->total == 1 ? "" : "s",
                      verbs[is_past(reason)][reason->count == 1]);
+    } else if (NAMED("transfers")) {
+        put_transfers(writer);
+    } else if (NAMED("peers") && reason->count == 1) {
+        sim_text_add(&writer->text, "only itself as peer");
+    } else if (NAMED("peers")) {
+        sim_text_add(&writer->text, "a list of %" PRIu32 " peers", reason->count);
     } else if (NAMED("needed")) {
         put_needed(writer);
     } else if (NAMED("timeout")) {

@@ -38,7 +38,7 @@ struct view {
     const struct script_lines *lines;
     const struct campaign_items *items;
     const struct campaign_service_names *services;
-    const struct script_client_names *clients; /* NULL if a comment gives the number of each new client. */
+    const struct script_client_names *clients; /* May be NULL. */
     enum campaign_folding folding;
     struct execution *executions; /* By step. */
     uint32_t *shown_in_round;     /* By statement; 0 if never. */
@@ -367,7 +367,7 @@ static struct view make_view(struct campaign_items *items, const struct script_l
     struct view view = {.lines = lines,
                         .items = items,
                         .services = range.services,
-                        .clients = range.shows_client_numbers ? NULL : range.clients,
+                        .clients = range.clients,
                         .folding = folding,
                         .executions = sim_allocate((lines->step_count + 1) * sizeof *view.executions),
                         .shown_in_round = sim_allocate((lines->statement_count + 1) * sizeof(uint32_t)),

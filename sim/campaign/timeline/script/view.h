@@ -11,7 +11,6 @@ enum { CAMPAIGN_VIEW_ROWS_USUAL = 80, CAMPAIGN_VIEW_ROWS_MAX = 160 };
 struct campaign_view_range {
     const struct campaign_service_names *services; /* For the comments of statements; may be NULL. */
     const struct script_client_names *clients;     /* Likewise. */
-    bool shows_client_numbers;                     /* A checker's message calls clients by those. */
     uint32_t first_step;                           /* The slot of the first step that is shown. */
     uint64_t until_ns;
     bool shows_final_checks; /* Otherwise they have one row. */
