@@ -65,20 +65,28 @@ end
 ---@param on swarm.path_state
 ---@param m faultline.member a learner
 function members.promote(on, m)
-  local function is_promoted()
+  local function try_promotion()
     if not on.has_gateway then return on.c:promote(m) end
 
     local via = on.via
     if on.swarm.world.cluster.auth and has_known_bug("#20874") then via = on:leader() end
-    if api.post(on.swarm, via, "cluster/member/promote", { ID = api.id(m) }) then return true end
+    local reply, err = api.post(on.swarm, via, "cluster/member/promote", { ID = api.id(m) })
+    if reply then return true end
     for _, listed in ipairs(on.root:members() or {}) do -- An attempt may have taken effect late.
       if listed.id == m.member_id and not listed.learner then return true end
     end
+    return false, err
   end
   local deadline = now() + state.PATIENCE + 30 * E
-  while not is_promoted() do
-    expect(now() < deadline, "a healthy cluster accepts a valid promotion")
+  local is_promoted, err = try_promotion()
+  while not is_promoted do
+    local text = "a healthy cluster accepts a valid promotion"
+    if now() >= deadline then -- Reading the learner's index also asks the diagnosis why it lags.
+      text = ("%s: found %q, and the learner at entry %d"):format(text, err.code, m.applied)
+    end
+    expect(now() < deadline, text)
     sleep(E / 2)
+    is_promoted, err = try_promotion()
   end
 
   local cli = on:new_client(m) -- The member learns of its promotion a moment later.

@@ -54,7 +54,8 @@ static const char *find_row_name(const struct campaign_failure *failure, const c
 {
     for (size_t slot = 0; slot < failure->event_count; slot++) {
         const struct campaign_event *row = &failure->events[slot];
-        bool is_its_own = row->member[0] == 'c' && strlen(row->member + 1) == size && strncmp(row->member + 1, digits, size) == 0;
+        bool is_its_own = row->member[0] == 'c' && strlen(row->member + 1) == size &&
+                          strncmp(row->member + 1, digits, size) == 0;
         if (is_its_own && row->name[0] != '\0') {
             return row->name;
         }

@@ -18,7 +18,7 @@ struct hearing {
     uint32_t sender;                       /* and the latest such message. */
     enum raft_message_type type;
     uint64_t snapshot_index; /* Of the last snapshot, until the receiver has acknowledged it; else 0. */
-    uint64_t voter_count; /* In the receiver's configuration; 0 if unknown. */
+    uint64_t voter_count;    /* In the receiver's configuration; 0 if unknown. */
 };
 
 /* A member's latest time as leader. */
@@ -43,12 +43,14 @@ struct campaign_own_events *campaign_own_events_new(void)
     return sim_allocate(sizeof(struct campaign_own_events));
 }
 
-void campaign_own_events_snapshot_text(const struct sim_event *message, bool has_arrived, char text[CAMPAIGN_OWN_TEXT])
+void campaign_own_events_snapshot_text(const struct sim_event *message, bool has_arrived,
+                                       char text[CAMPAIGN_OWN_TEXT])
 {
     if (has_arrived) {
         (void)snprintf(text, CAMPAIGN_OWN_TEXT, "receives a snapshot from m%" PRIu64, message->fields[0]);
     } else {
-        (void)snprintf(text, CAMPAIGN_OWN_TEXT, "begins to receive a snapshot from m%" PRIu64 ", but does not acknowledge it",
+        (void)snprintf(text, CAMPAIGN_OWN_TEXT,
+                       "begins to receive a snapshot from m%" PRIu64 ", but does not acknowledge it",
                        message->fields[0]);
     }
 }
@@ -65,8 +67,8 @@ static void hear(struct hearing *hearing, const struct sim_event *message)
     }
 }
 
-static bool learn_message(struct campaign_own_events *own, const struct sim_recorder *recorder, const struct sim_event *message,
-                          char text[CAMPAIGN_OWN_TEXT])
+static bool learn_message(struct campaign_own_events *own, const struct sim_recorder *recorder,
+                          const struct sim_event *message, char text[CAMPAIGN_OWN_TEXT])
 {
     if (message->machine > SIM_MEMBERS_MAX || message->fields[0] > SIM_MEMBERS_MAX) {
         return false;

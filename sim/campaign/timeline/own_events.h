@@ -18,7 +18,8 @@ bool campaign_own_events_learn(struct campaign_own_events *own, const struct sim
 /* Takes every event too. Returns true if a member acknowledges its last snapshot, which has therefore arrived whole. */
 bool campaign_own_events_ends_transfer(struct campaign_own_events *own, const struct sim_recorder *recorder,
                                        const struct sim_event *event);
-void campaign_own_events_snapshot_text(const struct sim_event *message, bool has_arrived, char text[CAMPAIGN_OWN_TEXT]);
+void campaign_own_events_snapshot_text(const struct sim_event *message, bool has_arrived,
+                                       char text[CAMPAIGN_OWN_TEXT]);
 bool campaign_is_own_event(const struct sim_event *event);
 /* Appends why a leader has left its role. `standing` has not learned of that event yet. */
 void campaign_own_events_explain_role(const struct campaign_own_events *own,

@@ -576,7 +576,8 @@ static void keep_object(struct campaign_story *timeline, const struct sim_event 
 static void confirm_snapshot(struct campaign_story *timeline, uint32_t member)
 {
     for (struct campaign_kept *row = timeline->kept + timeline->kept_count; row-- > timeline->kept;) {
-        if (row->reason == CAMPAIGN_OF_OPERATION && row->event.kind == SIM_EVENT_RECEIVE && row->event.machine == member) {
+        if (row->reason == CAMPAIGN_OF_OPERATION && row->event.kind == SIM_EVENT_RECEIVE &&
+            row->event.machine == member) {
             char text[CAMPAIGN_OWN_TEXT];
             campaign_own_events_snapshot_text(&row->event, true, text);
             free(row->text);

@@ -535,7 +535,6 @@ void script_line_log_add_reply(struct script_line_log *log, uint32_t client, boo
 void script_line_log_reply(struct script_line_log *log, sim_machine_number client, bool is_error,
                            const char *format, ...)
 {
-    (void)client;
     if (!log || !log->has_steps) {
         return;
     }
@@ -546,7 +545,7 @@ void script_line_log_reply(struct script_line_log *log, sim_machine_number clien
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     sim_environment_hide_in(text, sizeof text, SIM_HIDE_LONG);
-    script_line_log_add_reply(log, 0, is_error, text);
+    script_line_log_add_reply(log, client, is_error, text);
 }
 
 void script_line_log_error(struct script_line_log *log, const char *call, const char *code)

@@ -24,6 +24,19 @@ static bool replaces(const struct script_observation *newer, const struct script
     return is_reply(newer) || newer->question.subject == older->question.subject;
 }
 
+/* Each cli:async is a task, so many that succeed would push out the one that has failed. */
+static uint32_t find_dispensable(const struct script_observations *all, const struct diagnosis *diagnosis)
+{
+    for (uint32_t slot = 0; slot < all->count / 2; slot++) {
+        const struct script_observation *observation = &all->items[slot];
+        if (observation->task != SCRIPT_MAIN_TASK &&
+            !(is_reply(observation) && diagnosis_has_failed(diagnosis, observation->question))) {
+            return slot;
+        }
+    }
+    return 0;
+}
+
 void script_observations_add(struct script_observations *all, const struct diagnosis *diagnosis,
                              struct script_observation observation, bool is_built_in)
 {
@@ -47,7 +60,8 @@ void script_observations_add(struct script_observations *all, const struct diagn
     }
 
     if (all->count == SCRIPT_OBSERVATIONS_MAX) {
-        memmove(all->items, all->items + 1, --all->count * sizeof *all->items);
+        uint32_t slot = find_dispensable(all, diagnosis);
+        memmove(all->items + slot, all->items + slot + 1, (--all->count - slot) * sizeof *all->items);
     }
     observation.is_fresh = true;
     all->items[all->count++] = observation;
@@ -74,7 +88,8 @@ static const struct script_observation *last_of_task(const struct script_observa
 {
     for (uint32_t slot = all->count; slot-- > 0;) {
         const struct script_observation *observation = &all->items[slot];
-        bool is_fuzzer_glance = observation->statement == 0 && !is_reply(observation) && !observation->is_wait;
+        bool is_fuzzer_glance =
+            observation->statement == 0 && !is_reply(observation) && !observation->is_wait;
         if (observation->task == task && observation->spawned == 0 && !is_fuzzer_glance) {
             return observation;
         }
@@ -265,6 +280,17 @@ static void choose_guards(struct choice *choice)
     }
 }
 
+/* A fuzzer has read how far a member is, just before its assertion. */
+static void choose_last_progress(struct choice *choice)
+{
+    const struct script_observation *last =
+        choice->all->count > 0 ? &choice->all->items[choice->all->count - 1] : NULL;
+    if (last && last->statement == 0 && last->task == choice->failed->task &&
+        last->question.topic == DIAGNOSIS_OF_PROGRESS && last->question.time_ns == choice->failed->time_ns) {
+        choose(choice, last, true);
+    }
+}
+
 static void choose_asides(struct choice *choice)
 {
     struct diagnosis_question question = {.topic = DIAGNOSIS_OF_LOST_LOCK,
@@ -279,15 +305,18 @@ static void choose_asides(struct choice *choice)
     bool is_held_lock = last && last->question.topic == DIAGNOSIS_OF_LOCK &&
                         !diagnosis_has_failed(choice->diagnosis, last->question);
     bool is_in_fuzzer = last && last->statement == 0;
+    bool is_its_error = is_in_fuzzer && choice->failed->has_got_error &&
+                        diagnosis_has_failed(choice->diagnosis, last->question);
     if (last && last->is_fresh && (!last->is_wait || is_in_fuzzer) && !is_held_lock &&
         diagnosis_may_matter(choice->diagnosis, last->question)) {
-        choose(choice, last, !(is_in_fuzzer && choice->failed->has_got_error));
+        choose(choice, last, !is_its_error);
     }
 
     uint32_t count = 0;
     for (uint32_t slot = choice->all->count; slot-- > 0 && count < OTHER_TASKS_MAX;) {
         const struct script_observation *observation = &choice->all->items[slot];
-        bool is_unasserted = observation->is_fresh && is_reply(observation) && observation != last && observation->statement != 0;
+        bool is_unasserted = observation->is_fresh && is_reply(observation) && observation != last &&
+                             observation->statement != 0;
         if (is_unasserted && diagnosis_has_failed(choice->diagnosis, observation->question) &&
             diagnosis_may_matter(choice->diagnosis, observation->question)) {
             choose(choice, observation, true);
@@ -308,6 +337,7 @@ struct script_questions script_observations_choose(const struct script_observati
     if (choice.questions.count == 0) {
         choose_guards(&choice);
         uint32_t guard_count = choice.questions.count;
+        choose_last_progress(&choice);
         choose_asides(&choice);
         choice.questions.spare_count = choice.questions.count - guard_count;
     }

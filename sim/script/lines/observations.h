@@ -11,7 +11,7 @@
  * The last two are asides, except for a lock that guards a change. They leave out what diagnosis_may_matter rules out.
  *
  * A fuzzer has no statements. Its failed wait begins with what its last poll has observed, and its failed assertion with
- * its task's last request or wait. Its other tasks fail all the time, and are left out. */
+ * its task's last request or wait, or with a member's progress that it has just read. Its other tasks fail all the time, and are left out. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_LINES_OBSERVATIONS_H
 #define SIM_SCRIPT_LINES_OBSERVATIONS_H
@@ -25,8 +25,9 @@ enum { SCRIPT_OBSERVATIONS_MAX = 256, SCRIPT_QUESTIONS_MAX = 8 };
 struct script_observation {
     struct diagnosis_question question;
     uint32_t task;
-    uint32_t statement;   /* 0 in a fuzzer. */
-    uint32_t spawned;     /* If not 0, the statement has only spawned or awaited this task, and there is no question. */
+    uint32_t statement; /* 0 in a fuzzer. */
+    uint32_t
+        spawned; /* If not 0, the statement has only spawned or awaited this task, and there is no question. */
     uint32_t failed_call; /* The last one that has failed of a built-in function that makes several. */
     bool is_wait;         /* The question concerns the time of the failure, and not that of the call. */
     bool is_probe;        /* Faultline's own read, as for c:await_healthy. Only its failure matters. */

@@ -124,7 +124,8 @@ void script_line_log_access(struct script_line_log *log, const struct script_cla
                   {&script_lease_class, " id ", DIAGNOSIS_OF_LEASE_END, false},
                   {&script_load_class, " ok failed unknown pending ", DIAGNOSIS_OF_LOAD, false},
                   {&script_load_class, " p50 p99 latency ", DIAGNOSIS_OF_LATENCY, false}};
-    if (class == &script_handle_class && strcmp(name, "await") == 0 && script_line_log_position(log).is_direct) {
+    if (class == &script_handle_class && strcmp(name, "await") == 0 &&
+        script_line_log_position(log).is_direct) {
         observe(log, (struct script_observation){.spawned = (uint32_t)script_handle_task_number(object)});
     }
 

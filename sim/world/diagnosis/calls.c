@@ -4,9 +4,9 @@
 #include "core/client/waits.h"
 #include "sim/base/bulk_hash.h"
 #include "sim/base/memory.h"
-#include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
 #include "sim/world/inside.h"
+#include "sim/world/trace/call_text.h"
 
 #include <assert.h>
 

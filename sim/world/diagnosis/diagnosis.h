@@ -22,17 +22,17 @@ enum diagnosis_topic {
     DIAGNOSIS_OF_LOCK,      /* `subject` is from diagnosis_begin_lock. */
     DIAGNOSIS_OF_LOST_LOCK, /* The last loss of the lock that attempt `subject` names, or with 0 of any lock. */
     DIAGNOSIS_OF_LINE,      /* The most telling of the calls that line `subject` has made. */
-    DIAGNOSIS_OF_ELECTION,   /* The last change of the leader from `subject` on. */
-    DIAGNOSIS_OF_LEASE,      /* `subject` is its id. */
-    DIAGNOSIS_OF_LEASE_END,  /* Likewise, but only if the lease has ended by the time of the failure. */
-    DIAGNOSIS_OF_LEADER,     /* The leader of the cluster. */
-    DIAGNOSIS_OF_ROLE,       /* The role or the leader of member `subject`. */
-    DIAGNOSIS_OF_TERM,       /* The term of member `subject`. */
-    DIAGNOSIS_OF_PROCESS,    /* Whether member `subject` runs. */
-    DIAGNOSIS_OF_PROGRESS,   /* How far the members in `subject`, or with 0 all, have applied the log. */
-    DIAGNOSIS_OF_HEALTH,     /* Whether all members serve. */
-    DIAGNOSIS_OF_LOAD,       /* The failed requests of loads. */
-    DIAGNOSIS_OF_LATENCY,    /* The slowest request of loads. */
+    DIAGNOSIS_OF_ELECTION,  /* The last change of the leader from `subject` on. */
+    DIAGNOSIS_OF_LEASE,     /* `subject` is its id. */
+    DIAGNOSIS_OF_LEASE_END, /* Likewise, but only if the lease has ended by the time of the failure. */
+    DIAGNOSIS_OF_LEADER,    /* The leader of the cluster. */
+    DIAGNOSIS_OF_ROLE,      /* The role or the leader of member `subject`. */
+    DIAGNOSIS_OF_TERM,      /* The term of member `subject`. */
+    DIAGNOSIS_OF_PROCESS,   /* Whether member `subject` runs. */
+    DIAGNOSIS_OF_PROGRESS,  /* How far the members in `subject`, or with 0 all, have applied the log. */
+    DIAGNOSIS_OF_HEALTH,    /* Whether all members serve. */
+    DIAGNOSIS_OF_LOAD,      /* The failed requests of loads. */
+    DIAGNOSIS_OF_LATENCY,   /* The slowest request of loads. */
     DIAGNOSIS_OF_OPEN_CALLS, /* The request or renewal that has been unanswered for longest, if that is long. */
     DIAGNOSIS_OF_WRITE_GAP   /* No write has succeeded from `subject` on. */
 };
@@ -42,7 +42,8 @@ struct diagnosis_question {
     uint64_t subject;
     uint64_t time_ns;
     bool is_aside; /* The failed line may not depend on it. */
-    bool is_last_resort; /* No question has had an answer, so what the script has done on purpose counts too. */
+    bool
+        is_last_resort; /* No question has had an answer, so what the script has done on purpose counts too. */
 };
 
 /* The world must outlive it. */

@@ -110,7 +110,8 @@ const struct sim_fault_entry *diagnosis_find_stop(const struct diagnosis *diagno
     for (uint32_t slot = record->count; slot-- > 0;) {
         const struct sim_fault_entry *entry = &record->entries[slot];
         bool is_within = period.from_ns <= entry->from_ns && entry->from_ns <= period.to_ns;
-        if (entry->kind == SIM_KIND_STOP && entry->machine == member && is_within && entry->to_ns > period.to_ns) {
+        if (entry->kind == SIM_KIND_STOP && entry->machine == member && is_within &&
+            entry->to_ns > period.to_ns) {
             return entry;
         }
     }

@@ -165,7 +165,8 @@ static bool is_same_reason(const struct diagnosis_reason *a, const struct diagno
     bool is_count = a->kind == DIAGNOSIS_TOO_FEW_UP || a->kind == DIAGNOSIS_NO_QUORUM;
     bool is_repeated_fault = a->kind == DIAGNOSIS_FAULT && a->line != 0 && a->line == b->line &&
                              a->from_ns == a->to_ns && b->from_ns == b->to_ns;
-    bool has_same_time = a->from_ns == b->from_ns || (is_count && a->members == b->members) || is_repeated_fault;
+    bool has_same_time =
+        a->from_ns == b->from_ns || (is_count && a->members == b->members) || is_repeated_fault;
     return a->kind == b->kind && a->machine == b->machine && a->peer == b->peer && has_same_time &&
            a->number == b->number && a->lease == b->lease && strcmp(a->quote, b->quote) == 0;
 }

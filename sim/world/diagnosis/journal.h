@@ -279,7 +279,8 @@ struct diagnosis_period
 diagnosis_period_of(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns,
                     bool (*are_alike)(const struct diagnosis_state *a, const struct diagnosis_state *b));
 /* The time around `time_ns` in which the member's process runs, or does not. The member must have started. */
-struct diagnosis_period diagnosis_run_of(const struct diagnosis *diagnosis, uint32_t member, uint64_t time_ns);
+struct diagnosis_period diagnosis_run_of(const struct diagnosis *diagnosis, uint32_t member,
+                                         uint64_t time_ns);
 /* Each answers only if the member is in that state. */
 bool diagnosis_explain_unstarted(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
                                  uint64_t time_ns);
@@ -387,7 +388,8 @@ bool diagnosis_explain_failure(struct diagnosis_inquiry *inquiry, uint32_t paren
                                const struct diagnosis_call *call, uint64_t time_ns);
 /* Why the member could not serve the client, which may be 0, during the period. */
 bool diagnosis_explain_unserved(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t client,
-                                uint32_t member, enum diagnosis_service service, struct diagnosis_period period);
+                                uint32_t member, enum diagnosis_service service,
+                                struct diagnosis_period period);
 /* Why the member that was to be promoted, or to lead, has lagged. */
 bool diagnosis_explain_target(struct diagnosis_inquiry *inquiry, uint32_t parent,
                               const struct diagnosis_call *call, struct diagnosis_period period);

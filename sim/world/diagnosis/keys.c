@@ -2,8 +2,8 @@
  * write that was acknowledged before the read was sent. Only the writes that the journal has are known, so a value is
  * attributed to a write only if its revision or its bytes match. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
+#include "sim/world/trace/call_text.h"
 
 enum { RANGE_KEYS_MAX = 2, MISSING_KEYS_MAX = 64 };
 
@@ -153,7 +153,8 @@ static void explain_lack(struct diagnosis_inquiry *inquiry, uint32_t parent, str
     const struct diagnosis_period since = {call_of(journal, write)->returned_ns, read->sent_ns};
     uint32_t first = inquiry->chain->count;
     uint32_t writer = call_of(journal, write)->member;
-    bool has_other_writer = writer != 0 && diagnosis_are_of_different_clusters(journal, writer, read->member, since.from_ns);
+    bool has_other_writer =
+        writer != 0 && diagnosis_are_of_different_clusters(journal, writer, read->member, since.from_ns);
     if (has_other_writer) {
         (void)diagnosis_explain_other_cluster(inquiry, reason, writer, read->member, since.from_ns);
     } else {
@@ -430,7 +431,8 @@ static bool explain_range(struct diagnosis_inquiry *inquiry, uint32_t parent,
         if (++missing_count > MISSING_KEYS_MAX) {
             break;
         }
-        if (inquiry->is_last_resort || !last_write(journal, write->key, call->sent_ns, end_of_writes(journal))->is_delete) {
+        if (inquiry->is_last_resort ||
+            !last_write(journal, write->key, call->sent_ns, end_of_writes(journal))->is_delete) {
             return explain_absent(inquiry, parent, (struct reading){call, write->key, NULL});
         }
     }

@@ -88,7 +88,8 @@ const struct diagnosis_state *diagnosis_last_election(const struct diagnosis *di
 }
 
 /* Returns the first state of the period in which a member of the leader's cluster campaigns for a higher term, or NULL. */
-static const struct diagnosis_state *first_campaign(const struct diagnosis *diagnosis, const struct diagnosis_state *leader,
+static const struct diagnosis_state *first_campaign(const struct diagnosis *diagnosis,
+                                                    const struct diagnosis_state *leader,
                                                     struct diagnosis_period period, uint32_t *candidate)
 {
     const struct diagnosis_state *first = NULL;
@@ -97,8 +98,8 @@ static const struct diagnosis_state *first_campaign(const struct diagnosis *diag
         for (const struct diagnosis_state *state = own->states.items;
              state < own->states.items + own->states.count; state++) {
             bool is_within = period.from_ns <= state->from_ns && state->from_ns <= period.to_ns;
-            if (state->role == RAFT_CANDIDATE && state->cluster_id == leader->cluster_id && state->term > leader->term && is_within &&
-                (!first || state->from_ns < first->from_ns)) {
+            if (state->role == RAFT_CANDIDATE && state->cluster_id == leader->cluster_id &&
+                state->term > leader->term && is_within && (!first || state->from_ns < first->from_ns)) {
                 first = state;
                 *candidate = member;
             }

@@ -2,9 +2,9 @@
  * lags. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
-#include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
 #include "sim/world/inside.h"
+#include "sim/world/trace/call_text.h"
 
 #include <assert.h>
 #include <string.h>
@@ -360,7 +360,7 @@ uint32_t diagnosis_add_start(struct diagnosis_inquiry *inquiry, uint32_t parent,
 }
 
 bool diagnosis_are_of_different_clusters(const struct diagnosis *diagnosis, uint32_t member, uint32_t peer,
-                                      uint64_t time_ns)
+                                         uint64_t time_ns)
 {
     uint64_t own = diagnosis_state_at(diagnosis, member, time_ns)->cluster_id;
     uint64_t other = diagnosis_state_at(diagnosis, peer, time_ns)->cluster_id;
@@ -424,14 +424,15 @@ static void add_peers(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32
 }
 
 /* The cluster id is a hash of the list of peers. Two lists differ if their lengths do, or if each has only its owner. */
-static bool explain_peer_lists(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member, uint32_t peer,
-                               uint64_t time_ns)
+static bool explain_peer_lists(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                               uint32_t peer, uint64_t time_ns)
 {
     uint32_t own_count = founding_state(inquiry->journal, member, time_ns)->peer_count;
     uint32_t other_count = founding_state(inquiry->journal, peer, time_ns)->peer_count;
     uint32_t usual_count = diagnosis_options(inquiry->journal, 0).members;
     bool is_one_alone = own_count == 1 || other_count == 1;
-    if (!is_one_alone && (own_count != 0 ? own_count : usual_count) == (other_count != 0 ? other_count : usual_count)) {
+    if (!is_one_alone &&
+        (own_count != 0 ? own_count : usual_count) == (other_count != 0 ? other_count : usual_count)) {
         return false;
     }
 

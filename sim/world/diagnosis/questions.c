@@ -307,12 +307,14 @@ bool diagnosis_has_failed(const struct diagnosis *diagnosis, struct diagnosis_qu
 static bool is_outdated(const struct diagnosis *diagnosis, const struct diagnosis_call *old, uint64_t time_ns)
 {
     bool concerns_only_itself = !diagnosis_is_unavailability(old->status);
-    for (const struct diagnosis_call *call = old + 1; call < diagnosis->calls.items + diagnosis->calls.count; call++) {
+    for (const struct diagnosis_call *call = old + 1; call < diagnosis->calls.items + diagnosis->calls.count;
+         call++) {
         if (call->origin != DIAGNOSIS_BY_SCRIPT || call->sent_ns < old->returned_ns ||
             !diagnosis_is_acknowledged(call, time_ns)) {
             continue;
         }
-        if (call->client == old->client || (concerns_only_itself && call->sent_ns - old->returned_ns > OLD_NS)) {
+        if (call->client == old->client ||
+            (concerns_only_itself && call->sent_ns - old->returned_ns > OLD_NS)) {
             return true;
         }
     }

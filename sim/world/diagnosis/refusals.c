@@ -143,10 +143,12 @@ static void explain_watcher_lag(struct diagnosis_inquiry *inquiry, uint32_t pare
         return;
     }
 
-    if (earlier->asked_revision > 0 && earlier->returned_ns <= watch->sent_ns) {
+    bool is_failed_wait = earlier->sent_ns == watch->sent_ns;
+    uint64_t known_ns = is_failed_wait ? watch->sent_ns : earlier->returned_ns;
+    if (earlier->asked_revision > 0 && known_ns <= watch->sent_ns) {
         (void)diagnosis_add(inquiry, parent,
                             (struct diagnosis_reason){.kind = DIAGNOSIS_WATCH_POSITION,
-                                                      .from_ns = earlier->returned_ns,
+                                                      .from_ns = known_ns,
                                                       .number = (uint64_t)earlier->asked_revision},
                             NULL);
     }
@@ -294,7 +296,8 @@ static void explain_learners(struct diagnosis_inquiry *inquiry, uint32_t parent,
             }
             uint32_t number = diagnosis_add(inquiry, parent, reason, NULL);
             if (number != 0 && learner != call->member) { /* Why it has not been promoted. */
-                (void)diagnosis_explain_unable(inquiry, number, learner, DIAGNOSIS_FOR_LOG, call->returned_ns);
+                (void)diagnosis_explain_unable(inquiry, number, learner, DIAGNOSIS_FOR_LOG,
+                                               call->returned_ns);
             }
         }
     }

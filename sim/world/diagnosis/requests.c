@@ -289,7 +289,8 @@ static void explain_staying(struct diagnosis_inquiry *inquiry, uint32_t parent,
 
     for (uint32_t other = 1; other <= sim_member_count(journal->world); other++) {
         bool is_endpoint = other != call->member && (call->endpoints & diagnosis_bit(other)) != 0;
-        if (is_endpoint && !is_hindered(inquiry, (struct service){call->client, other, DIAGNOSIS_FOR_QUORUM}, time_ns)) {
+        if (is_endpoint &&
+            !is_hindered(inquiry, (struct service){call->client, other, DIAGNOSIS_FOR_QUORUM}, time_ns)) {
             (void)diagnosis_add(inquiry, parent,
                                 (struct diagnosis_reason){.kind = DIAGNOSIS_NO_PINGS,
                                                           .machine = call->client,
@@ -318,7 +319,8 @@ static void explain_silent_watch(struct diagnosis_inquiry *inquiry, uint32_t par
                                  const struct diagnosis_call *watch, struct diagnosis_period period)
 {
     const struct diagnosis *journal = inquiry->journal;
-    if (explain_moment(inquiry, parent, (struct service){watch->client, watch->member, DIAGNOSIS_FOR_LOCAL}, period.to_ns)) {
+    if (explain_moment(inquiry, parent, (struct service){watch->client, watch->member, DIAGNOSIS_FOR_LOCAL},
+                       period.to_ns)) {
         explain_staying(inquiry, parent, watch, period.to_ns);
         return;
     }
@@ -341,7 +343,8 @@ static void explain_silent_watch(struct diagnosis_inquiry *inquiry, uint32_t par
                                           reason == 0 ||
                                               diagnosis_explain_lag(inquiry, reason, watch->member, since));
         explain_leaderless_watch(inquiry, parent, watch, period.to_ns);
-    } else if (!diagnosis_explain_unable(inquiry, parent, watch->member, DIAGNOSIS_FOR_QUORUM, period.to_ns) &&
+    } else if (!diagnosis_explain_unable(inquiry, parent, watch->member, DIAGNOSIS_FOR_QUORUM,
+                                         period.to_ns) &&
                !diagnosis_explain_unchanged(inquiry, parent, watch, period.to_ns)) {
         (void)diagnosis_explain_slowness(inquiry, parent, diagnosis_bit(watch->member), watch->client,
                                          period);

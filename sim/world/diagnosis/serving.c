@@ -22,10 +22,13 @@ void diagnosis_take_transfer(struct diagnosis *diagnosis, const struct sim_event
     if (sent->fields[1] == RAFT_MSG_SNAP && is_to_member && message->snapshot) {
         struct diagnosis_member *receiver = &diagnosis->members[sent->fields[0]];
         if (diagnosis_has_room(diagnosis, receiver->transfers.count)) {
-            receiver->transfers.items = sim_grow(receiver->transfers.items, &receiver->transfers.capacity,
-                                                 receiver->transfers.count + 1, sizeof *receiver->transfers.items);
-            receiver->transfers.items[receiver->transfers.count++] = (struct diagnosis_transfer){
-                {sent->time_ns, DIAGNOSIS_NEVER}, sent->machine, message->snapshot->index};
+            receiver->transfers.items =
+                sim_grow(receiver->transfers.items, &receiver->transfers.capacity,
+                         receiver->transfers.count + 1, sizeof *receiver->transfers.items);
+            receiver->transfers.items[receiver->transfers.count++] =
+                (struct diagnosis_transfer){{sent->time_ns, DIAGNOSIS_NEVER},
+                                            sent->machine,
+                                            message->snapshot->index};
         }
     } else if (sent->fields[1] == RAFT_MSG_APP_RESP && !message->reject) {
         struct diagnosis_member *own = &diagnosis->members[sent->machine];
@@ -58,7 +61,8 @@ void diagnosis_note_announcement(struct diagnosis *diagnosis, uint32_t member)
 
     uint64_t now_ns = sim_world_now(diagnosis->world);
     uint64_t started_ns = diagnosis_state_at(diagnosis, member, now_ns)->started_ns;
-    if (own->unannounced.count == 0 || own->unannounced.items[own->unannounced.count - 1].from_ns != started_ns) {
+    if (own->unannounced.count == 0 ||
+        own->unannounced.items[own->unannounced.count - 1].from_ns != started_ns) {
         own->unannounced.items = sim_grow(own->unannounced.items, &own->unannounced.capacity,
                                           ++own->unannounced.count, sizeof *own->unannounced.items);
     }
@@ -67,7 +71,8 @@ void diagnosis_note_announcement(struct diagnosis *diagnosis, uint32_t member)
 
 /* --- the states --- */
 
-static bool explain_paused(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member, uint64_t time_ns)
+static bool explain_paused(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                           uint64_t time_ns)
 {
     if (!diagnosis_state_at(inquiry->journal, member, time_ns)->is_paused) {
         return false;
@@ -93,7 +98,8 @@ bool diagnosis_is_stopping(const struct diagnosis *diagnosis, uint32_t member, u
     return find_pending_stop(diagnosis, member, time_ns) != NULL;
 }
 
-static bool explain_stopping(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member, uint64_t time_ns)
+static bool explain_stopping(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                             uint64_t time_ns)
 {
     const struct sim_fault_entry *stop = find_pending_stop(inquiry->journal, member, time_ns);
     if (!stop) {
@@ -115,7 +121,8 @@ static bool was_unannounced(const struct diagnosis *diagnosis, uint32_t member, 
 {
     const struct diagnosis_member *own = &diagnosis->members[member];
     for (uint32_t slot = 0; slot < own->unannounced.count; slot++) {
-        if (own->unannounced.items[slot].from_ns <= time_ns && time_ns <= own->unannounced.items[slot].to_ns) {
+        if (own->unannounced.items[slot].from_ns <= time_ns &&
+            time_ns <= own->unannounced.items[slot].to_ns) {
             return true;
         }
     }
@@ -132,18 +139,21 @@ static bool explain_unannounced(struct diagnosis_inquiry *inquiry, uint32_t pare
         return false;
     }
 
-    const struct diagnosis_period since = {diagnosis_state_at(inquiry->journal, member, time_ns)->started_ns, time_ns};
+    const struct diagnosis_period since = {diagnosis_state_at(inquiry->journal, member, time_ns)->started_ns,
+                                           time_ns};
     uint32_t reason = diagnosis_add(inquiry, parent,
                                     (struct diagnosis_reason){.kind = DIAGNOSIS_UNANNOUNCED,
                                                               .machine = member,
                                                               .from_ns = since.from_ns,
                                                               .is_past = time_ns < inquiry->chain->time_ns},
                                     NULL);
-    bool is_known = reason == 0 || diagnosis_explain_unable(inquiry, reason, member, DIAGNOSIS_FOR_QUORUM, time_ns);
+    bool is_known =
+        reason == 0 || diagnosis_explain_unable(inquiry, reason, member, DIAGNOSIS_FOR_QUORUM, time_ns);
     return diagnosis_keep_if_explained(inquiry, reason, is_known);
 }
 
-static bool explain_snapshot(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member, uint64_t time_ns)
+static bool explain_snapshot(struct diagnosis_inquiry *inquiry, uint32_t parent, uint32_t member,
+                             uint64_t time_ns)
 {
     const struct diagnosis_member *own = &inquiry->journal->members[member];
     struct diagnosis_reason need = {.kind = DIAGNOSIS_NEEDS_SNAPSHOT,
@@ -197,7 +207,8 @@ bool diagnosis_explain_unable(struct diagnosis_inquiry *inquiry, uint32_t parent
                               enum diagnosis_service service, uint64_t time_ns)
 {
     for (size_t slot = 0; slot < sizeof states / sizeof states[0]; slot++) {
-        if ((states[slot].prevented & service) != 0 && states[slot].explain(inquiry, parent, member, time_ns)) {
+        if ((states[slot].prevented & service) != 0 &&
+            states[slot].explain(inquiry, parent, member, time_ns)) {
             return true;
         }
     }

@@ -81,11 +81,14 @@ static const char *const sentences[] = {
         "the watch waits for revision {other}, but the cluster's last reply had revision {n}",
     [DIAGNOSIS_AT_REVISION] = "the watch waits for revision {other}, but {m} is at {n}",
 
-    [DIAGNOSIS_STOPPING] = "{m} was told to stop {at}, and [is still shutting down|was shutting down until {to}]",
-    [DIAGNOSIS_UNANNOUNCED] = ("{m} [accepts|accepted] no client: it [has|had] not yet announced itself to the "
-                               "cluster since its start"),
-    [DIAGNOSIS_NEEDS_SNAPSHOT] = ("{m} [is|was] behind and [needs|needed] a snapshot, but [has|had] not acknowledged "
-                                  "{transfers}"),
+    [DIAGNOSIS_STOPPING] =
+        "{m} was told to stop {at}, and [is still shutting down|was shutting down until {to}]",
+    [DIAGNOSIS_UNANNOUNCED] =
+        ("{m} [accepts|accepted] no client: it [has|had] not yet announced itself to the "
+         "cluster since its start"),
+    [DIAGNOSIS_NEEDS_SNAPSHOT] =
+        ("{m} [is|was] behind and [needs|needed] a snapshot, but [has|had] not acknowledged "
+         "{transfers}"),
 
     [DIAGNOSIS_NO_LEADER] = "{m} [knows no leader|knew no leader from {from} to {to}]",
     [DIAGNOSIS_FOLLOWS] = "{m} [follows {p}|followed {p} until {to}]",

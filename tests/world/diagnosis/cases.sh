@@ -8,15 +8,16 @@ set -eu
 . "$(dirname "$0")/common.sh"
 cp "$tests"/cases/*.lua .
 
-awk -F ' -- why: ' '/^scenario/ { split($0, words, "\"") } NF > 1 { gsub("@", NR, $2); print words[2] "|" $2 }' links.lua >links
+awk -F ' -- (why|never): ' '/^scenario/ { split($0, words, "\"") }
+    NF > 1 { gsub("@", NR, $2); print words[2] "|" (/ -- never: / ? "lacks" : "has") "|" $2 }' links.lua >links
 last_name=
-while IFS='|' read -r name pattern; do
+while IFS='|' read -r name check link; do
     test_case "$name"
     if [ "$name" != "$last_name" ]; then
         gives 1 '^why: ' replay links.lua --scenario "$name" --seed 1 "$@"
         cut_diagnosis
     fi
-    has "$pattern" why
+    "$check" "$link" why
     last_name=$name
 done <links
 
@@ -84,6 +85,34 @@ has '^| An addition after a voter has lost power |' "$tests/../../../scenarios/m
 
 test_case "a renewal without a leader times out on both targets"
 gives 0 '1 held' run renewal.lua --seed 1 "$@"
+
+test_case "an old refusal is no reason"
+gives 1 'expected size == 4' run unrelated.lua --seed 1 "$@"
+lacks '^why'
+
+if [ -n "$target" ]; then
+    test_case "a snapshot whose transfers break off is not received, and is why its member does not serve"
+    gives 1 'm4 begins to receive a snapshot from m., but does not acknowledge it' run snapshot.lua "$@"
+    lacks 'receives a snapshot'
+    cut_diagnosis
+    has 'm4 is behind and needs a snapshot, but has not acknowledged any of [0-9]* transfers' why
+    is "links about the resets" 1 "$(grep -c 'are reset at line 17$' why)"
+
+    test_case "the same snapshot is received if nothing resets its connection"
+    sed 's/c:reset(leader, new)//; s/get("k")/& == "other"/' snapshot.lua >whole.lua
+    gives 1 'm4 receives a snapshot from m.$' run whole.lua "$@"
+    lacks 'does not acknowledge\|needs a snapshot'
+
+    test_case "the lease that a request names has expired, and another client's key is no reason"
+    gives 1 '^why: lease .* expired on m. at [78]\.' run campaign.lua --seed 1 "$@"
+    cut_diagnosis
+    lacks 'boss/' why
+else
+    test_case "a finding calls its clients as the timeline does"
+    gives 1 'client#2 acquired the lock "job" with token 2' run names.lua
+    has 'after client#1 acquired'
+    lacks 'client [0-9]\|\<c[0-9]\>'
+fi
 
 test_case "an assertion about no request has no diagnosis, and Faultline's own reads are none"
 echo 'scenario "x" { run = function(c) c:await_healthy() c[1]:crash() expect(1 + 1 == 3) end }' >own.lua

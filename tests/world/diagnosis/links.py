@@ -180,6 +180,22 @@ def _(run, member, line):
     return f"c[{member[1]}]:restart" in run.script[line]
 
 
+@rule(r"<M> was told to stop at line <N>, and (?:is still shutting down|was shutting down until <T>)")
+def _(run, member, line, until):
+    is_right_end = run.happens(member, DOWN, "", until) if until else run.is_up(member, run.end)
+    return f"c[{member[1]}]:stop()" in run.script[line] and is_right_end
+
+
+@rule(r"<M> accept(?:s|ed) no client: it ha[sd] not yet announced itself to the cluster since its start")
+def _(run, member):
+    """The generated scripts begin with a healthy cluster, so only a restart can leave a member unannounced."""
+    def was_late(start):
+        welcomes = [event.time for event in run.find(None, ("receive stream",), f"connected to {member}$") if event.time > start.time]
+        return not welcomes or min(welcomes) > start.time + 0.1
+
+    return any(map(was_late, run.find(member, ("restart",))))
+
+
 # --- leaders and quorums ---
 
 def knows_no_leader(run, member, time):

@@ -9,7 +9,7 @@ chromium --version >/dev/null 2>&1 || skip "there is no working chromium"
 "$etcd" --version | grep -q 'Version: 3\.4\.23' || skip "needs etcd 3.4.23"
 
 on_etcd 1 '^on etcd 3\.4\.23$' replay "$root/scenarios/servers/etcd/renewal-by-deposed-leader.lua" --seed 1 --html run.html
-marked_count=$(grep -c '^> .* ← ' out)
+marked_count=$(grep -c '^> ' out)
 { echo "<script>" && cat "$here/page.js" && echo "</script>"; } >>run.html
 set -- --host-resolver-rules='MAP * ~NOTFOUND' --headless --disable-gpu --no-first-run --disable-background-networking \
     --user-data-dir="$PWD/user" --window-size=1440,800 --virtual-time-budget=5000 --dump-dom "file://$PWD/run.html"
@@ -18,8 +18,12 @@ chromium "$@" >out 2>log || chromium "$@" >out 2>log
 
 has '^heading: .* · etcd 3\.4\.23 · '
 has '^why: m3 still acted at .* as the leader of term 2, although m2 led term 3$'
-has '^red: renew lease'
+has '^red: lease .* is gone'
+is "red rows" 1 "$(grep -c '^red: ' out)"
 has '^row of client#2$'
-is "red replies" "$marked_count" "$(grep -c '^red: .* ← ' out)"
+is "marked rows" "$marked_count" "$(grep -c '^row of ' out)"
+has '^a click on the red row: client#1: receives .* from m1$'
+has '^a click on the watch: client#1: receives .* from m1$'
+has '^numbers of clients in statements: 0$'
 has '^plot: .*ended [0-9.]* s early'
 finish

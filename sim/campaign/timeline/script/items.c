@@ -381,7 +381,7 @@ static void add_steps(struct campaign_items *items, const struct campaign_story 
         item->cause = (struct sim_cause){.kind = SIM_CAUSE_INDIRECT, .step = slot + 1};
         item->shape = step->has_failed;
         item->content = sim_bulk_hash(0, base_bytes_of(text));
-        if (step->client != 0) { /* A call of cli:lock or cli:unlock. */
+        if (step->client != 0) { /* A call of cli:lock or cli:unlock, or a watch. */
             item->row.number = step->event - 1;
             bool is_violation = timeline->judge == CHECK_LOCK && step->time_ns == timeline->until_ns;
             item->row.is_marked = is_violation || (step->has_failed && fails_next(&lines, slot));

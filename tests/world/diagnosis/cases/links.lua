@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Each scenario fails, on the built-in core and on etcd. A comment is a pattern that its diagnosis must have;
+-- Each scenario fails, on the built-in core and on etcd. A comment is a pattern that its diagnosis must have, or must never have;
 -- @ stands for the number of the comment's line.
 
 scenario "a full database" { cluster = { quota = 1*MiB }, run = function(c)
@@ -444,4 +444,73 @@ scenario "a patient client without a quorum" { run = function(c)
   local cli = c:client { endpoints = c:leader(), timeout = 60*s }
   for _, m in ipairs(c:followers()) do m:crash() end
   expect(cli:put("k", "v")) -- why: itself gave up after 7 s, although the timeout of client cli is 60 s
+end }
+
+scenario "a quorum is lost before the leader has announced itself" { run = function(c)
+  local leader = c:await_leader() -- why: has not yet announced itself
+  for _, m in ipairs(c:followers()) do m:crash() end -- why: m1 crashed at line @
+  expect(c:client { endpoints = leader }:put("k", "v")) -- why: 1 of 3 voters is up
+end }
+
+scenario "a member that is stopping" { run = function(c)
+  c:await_healthy()
+  local f = c:followers()[1]
+  local cli = c:client { endpoints = f, timeout = 500*ms }
+  f:disk { stall = 5*s }
+  expect(c:client { endpoints = c:leader() }:put("a", "v"))
+  f:stop() -- why: m1 was told to stop at line @, and is still shutting down
+  expect(cli:put("k", "v"))
+end }
+
+scenario "the call that failed, among calls in flight" { run = function(c)
+  c:await_healthy()
+  local f = c:followers()[1]
+  local pinned, cli = c:client { endpoints = f, timeout = 1*s }, c:client { endpoints = c:leader() }
+  f:stop() -- why: m1 was \(told to stop\|stopped\) at line @
+  local call = pinned:async("put", "lost", "v") -- why: ^why: put "lost" = "v"
+  spawn(function() while true do cli:async("put", "healthy", "v") sleep(2*ms) end end) -- never: healthy
+  sleep(1.5*s)
+  expect(call:await())
+end }
+
+scenario "two members bootstrap alone" { cluster = { start = "none" }, run = function(c)
+  local alone = { [1] = { peers = { 1 } }, [2] = { peers = { 2 } } } -- never: term
+  c:bootstrap { only = { 1, 2 }, member = alone } -- why: m1 was bootstrapped at line @ with only itself as peer
+  sleep(5*s) -- why: m2 was bootstrapped at line [0-9]* with only itself as peer
+  expect(c:client { endpoints = c[1] }:put("k", "v"))
+  expect(c:client { endpoints = c[2] }:get("k") == "v")
+end }
+
+scenario "a learner that was never started" { cluster = { members = 2 }, run = function(c)
+  c:await_healthy()
+  sleep(6*s)
+  expect(c:add_member { learner = true, start = false }) -- why: m3 was added at line @, and has never been started
+  sleep(1*s)
+  expect(c:add_member { learner = true })
+end }
+
+scenario "a key of a range that a client has deleted" { run = function(c)
+  c:await_healthy()
+  local cli = c:client()
+  expect(cli:put("job/1", "v"))
+  expect(cli:delete("job/1")) -- why: delete "job/1" succeeded at line @
+  expect(#cli:range("job/", "job0") == 1)
+end }
+
+scenario "a fuzzer's wait for a request" { tags = { "fuzzer" }, run = function(c)
+  c:await_healthy()
+  local f = c:followers()[1]
+  local cli = c:client { endpoints = f, timeout = 1*s }
+  c:client():async("get", "") -- never: key is not provided
+  c:isolate(f) -- why: m1 was cut off at
+  eventually(function() return cli:get("k") ~= false end, { within = 3*s }) -- why: ^why: get "k" got no reply from m1
+end }
+
+scenario "a fuzzer's wait for a member" { tags = { "fuzzer" }, run = function(c)
+  c:await_healthy()
+  local f, leader = c:followers()[1], c:leader()
+  f:pause() -- why: m1 was paused at
+  expect(c:client { endpoints = leader }:put("k", "v"))
+  local index = leader.commit
+  eventually(function() return f.applied > index end, { within = 2*s })
 end }
