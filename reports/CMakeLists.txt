@@ -6,13 +6,13 @@ faultline_library(reports
     USES PkgConfig::FAULTLINE_JANSSON PkgConfig::FAULTLINE_SQLITE)
 
 # The pages have their style, their skeleton and their script in files of their own.
-set(scripts data spans state axis scene labels activity leases causes timeline pick map panel source moment main)
+set(scripts data spans state axis scene labels activity leases causes timeline pick map panel source moment copy main)
 list(TRANSFORM scripts REPLACE ".+" "page/\\0.js")
 faultline_embed(faultline_reports report_page_script ${scripts})
 faultline_embed(faultline_reports report_page_style page/style.css page/activity.css)
 faultline_embed(faultline_reports report_page_body page/body.html)
 faultline_embed(faultline_reports report_campaign_style page/campaign.css page/activity.css)
-faultline_embed(faultline_reports report_campaign_script page/campaign.js)
+faultline_embed(faultline_reports report_campaign_script page/campaign.js page/copy.js page/readings.js)
 faultline_embed(faultline_reports report_activity_style page/activity.css)
 
 target_sources(faultline_reports PRIVATE

@@ -4,7 +4,8 @@
  *   schema       1                        status   the exit status
  *   made         what made the results: a list, as origin.h has it
  *   claims       a list: {claim promise verdict scenarios runs notes main_figure broken_by: [{id title fix}]
- *                  figures: [{scenario metric count min median p99 max}]}, optionally with `difference` and `needs`
+ *                  figures: [{scenario metric count min median p99 max}]}, optionally with `difference`, `needs`
+ *                  and `correction`: {documented truth counterexample}
  *   failure_modes   see json_modes.c
  *   findings     a list: {signature checker known count}, and of the shortest run
  *                  {file scenario seed time_ns sentence finding replay}; scenarios/manual/formats.md describes `finding`
@@ -13,6 +14,7 @@
  *   functions    with --coverage, a list: {package functions reached never_reached}
  *   scenarios    a list, in the order they were run, each with
  *     file line name tags claims verdict
+ *     label         the word that people are shown: the verdict, or "known", "undecided" or "not tested" for "held"
  *     not_tested    true if every run has skipped its subject; `verdict` is then still "held"
  *     reasons       [{kind verdict sentence remedy needs_all_seeds}], the gravest first; the report has those of its command
  *     shortfalls    if there are any: [{check covered demanded decides text}]; the report has those of its options
@@ -466,9 +468,10 @@ static void add_reasons(json_t *object, const struct campaign_reasons *list)
             add_shortfall(object, reason);
         }
         if (!reason->is_restated) {
+            json_t *sentence = reason->failure ? report_json_sentence(reason->failure) : text(reason->sentence);
             json_array_append_new(all, json_pack("{s:s, s:s, s:o, s:s, s:b}", "kind", campaign_reason_row(reason->kind)->name,
                                                  "verdict", campaign_verdict_word(reason->verdict), "sentence",
-                                                 reason->failure ? report_json_sentence(reason->failure) : text(reason->sentence), "remedy", reason->remedy->advice,
+                                                 sentence, "remedy", reason->remedy->advice,
                                                  "needs_all_seeds", reason->needs_all_seeds));
         }
     }
@@ -506,6 +509,7 @@ static json_t *scenario(const struct campaign *campaign, const struct campaign_t
     json_object_set_new(one, "tags", words(about->tags));
     json_object_set_new(one, "claims", words(about->claims));
     json_object_set_new(one, "verdict", json_string(campaign_verdict_text(tally)));
+    json_object_set_new(one, "label", json_string(campaign_label_word(tally)));
     if (campaign_is_untested(tally)) {
         json_object_set_new(one, "not_tested", json_true());
     }
@@ -593,6 +597,11 @@ static json_t *claims_of(const struct campaign *campaign)
         json_object_set_new(one, "claim", text(claim->id));
         json_object_set_new(one, "promise", text(claim->promise));
         json_object_set_new(one, "verdict", json_string(campaign_verdict_word(claim->verdict)));
+        if (claim->correction) {
+            json_object_set_new(one, "correction",
+                                json_pack("{ssssss}", "documented", claim->correction->documented, "truth",
+                                          claim->correction->truth, "counterexample", claim->correction->counterexample));
+        }
         if (claim->difference) {
             json_object_set_new(one, "difference", text(claim->difference));
         }

@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-enum { REPORT_FILES_MAX = 3 };
+enum { REPORT_FILES_MAX = 4 };
 
 struct report_figures;
 struct report_trend;

@@ -150,6 +150,12 @@ static bool read_all(struct report_activity *activity)
         return false;
     }
     activity->is_native = json_is_true(json_object_get(document, "native"));
+    json_int_t gap[2] = {0};
+    if (json_unpack(document, "{s[II]}", "write_gap_ns", &gap[0], &gap[1]) == 0 && 0 <= gap[0] &&
+        gap[0] <= gap[1]) {
+        activity->write_gap =
+            (struct report_span){.from_s = seconds_of(gap[0]), .to_s = seconds_of(gap[1]), .label = "writes"};
+    }
     activity->end_s = seconds_of(end);
     activity->bucket_s = seconds_of(bucket);
     activity->member_count = (uint32_t)members;

@@ -51,6 +51,7 @@ struct report_activity {
     bool is_native;
     double end_s;
     double bucket_s;
+    struct report_span write_gap; /* As a measurement has found it. Its label is NULL without one. */
     uint32_t member_count;
     uint64_t faults_omitted;
     uint64_t leases_omitted;

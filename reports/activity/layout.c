@@ -4,6 +4,7 @@
 
 #include "reports/text.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/modes/measured.h"
 
 #include <math.h>
 #include <stdarg.h>
@@ -188,6 +189,33 @@ static void add_faults(struct report_layout *layout, const struct report_activit
     }
 }
 
+/* The marks of requests stand where they were sent, so they do not show when the service was away. */
+static void add_write_gap(struct report_layout *layout, const struct report_span *gap)
+{
+    if (!gap->label) {
+        return;
+    }
+
+    double y = layout->height;
+    report_layout_add(layout, (struct report_shape){.form = REPORT_NAME, .style = "a-title", .y = y + 12},
+                      "%s", gap->label);
+    if (gap->to_s > gap->from_s) {
+        report_layout_add(
+            layout, (struct report_shape){REPORT_BOX, "a-gap", gap->from_s, gap->to_s, y + 1, BAR + 1, NULL},
+            "no write was acknowledged from %.3f s to %.3f s of the run", gap->from_s, gap->to_s);
+        report_layout_add(layout,
+                          (struct report_shape){REPORT_LABEL, "a-alarm", gap->from_s, layout->to_s, y + 12, 0,
+                                                NULL},
+                          "stopped for %s", campaign_seconds(gap->to_s - gap->from_s).text);
+    } else {
+        report_layout_add(layout,
+                          (struct report_shape){REPORT_LABEL, "a-soft", layout->from_s, layout->to_s, y + 12,
+                                                0, NULL},
+                          "never stopped");
+    }
+    layout->height += ROW + 2;
+}
+
 static void add_state(struct report_layout *layout, const struct report_span *state, double y)
 {
     static const char *const styles[][2] = {{"leader", "a-leader"},
@@ -250,6 +278,7 @@ void report_layout_init(struct report_layout *layout, const struct report_activi
     add_shades(layout, activity);
     size_t shade_count = layout->count;
     add_faults(layout, activity, is_compact ? COMPACT_FAULT_ROWS : FAULT_ROWS);
+    add_write_gap(layout, &activity->write_gap);
     report_layout_holders(layout, activity);
     report_layout_requests(layout, activity, axes, is_compact);
     if (!is_compact) {

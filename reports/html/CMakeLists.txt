@@ -6,6 +6,7 @@ target_sources(faultline_reports PRIVATE
     fault_marks.c
     html.c
     html_claims.c
+    html_documentation.c
     html_experiments.c
     html_failure.c
     html_limits.c

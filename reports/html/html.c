@@ -38,6 +38,34 @@ const char *report_html_class(enum campaign_verdict verdict)
     return verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_MATCHES ? "good" : is_open ? "open" : "bad";
 }
 
+const char *report_html_label_class(const struct campaign_tally *tally)
+{
+    return campaign_qualifying_reason(tally) ? "open" : report_html_class(campaign_label_of(tally));
+}
+
+static size_t count_labelled(const struct campaign_tally *tallies, size_t count, const char *label)
+{
+    size_t labelled = 0;
+    for (size_t i = 0; i < count; i++) {
+        labelled += strcmp(campaign_label_word(&tallies[i]), label) == 0;
+    }
+    return labelled;
+}
+
+const char *report_html_next_open_label(const struct campaign *campaign, size_t *slot, size_t *count)
+{
+    while (*slot < campaign->tally_count) {
+        const struct campaign_tally *tally = &campaign->tallies[(*slot)++];
+        const char *label = campaign_label_word(tally);
+        if (strcmp(report_html_label_class(tally), "open") == 0 &&
+            count_labelled(campaign->tallies, *slot, label) == 1) {
+            *count = count_labelled(campaign->tallies, campaign->tally_count, label);
+            return label;
+        }
+    }
+    return NULL;
+}
+
 bool report_html_has_failed(const struct campaign_tally *tally)
 {
     return campaign_verdict_fails(campaign_verdict_of(tally));
@@ -95,13 +123,12 @@ static void write_wall(const struct campaign *campaign, FILE *out)
     fputs("<ul class=\"wall\" aria-label=\"scenarios at a glance\">", out);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
-        enum campaign_verdict verdict = campaign_verdict_of(tally);
-        fprintf(out, "<li><a class=\"%s\" href=\"#%c%zu\" title=\"", report_html_class(verdict),
+        fprintf(out, "<li><a class=\"%s\" href=\"#%c%zu\" title=\"", report_html_label_class(tally),
                 report_html_has_failed(tally) ? 'f' : 's', i + 1);
         report_text_escape(out, tally->scenario->name);
-        fprintf(out, ": %s\" aria-label=\"", campaign_verdict_word(verdict));
+        fprintf(out, ": %s\" aria-label=\"", campaign_label_word(tally));
         report_text_escape(out, tally->scenario->name);
-        fprintf(out, ": %s\"></a></li>", campaign_verdict_word(verdict));
+        fprintf(out, ": %s\"></a></li>", campaign_label_word(tally));
     }
     fputs("</ul>\n", out);
 }
@@ -126,13 +153,29 @@ static void write_totals(const struct campaign *campaign, size_t held, FILE *out
             campaign_time_kind(&campaign->options->plan), report_version(), report_build());
 }
 
+/* "; 5 undecided, 1 not run" */
+static void write_open_labels(const struct campaign *campaign, FILE *out)
+{
+    const char *lead = "; ";
+    size_t slot = 0;
+    size_t count = 0;
+    for (const char *label; (label = report_html_next_open_label(campaign, &slot, &count)); lead = ", ") {
+        bool is_plural_verb = count > 1 && strcmp(label, campaign_verdict_word(CAMPAIGN_VERDICT_NOT_FIT)) == 0;
+        fprintf(out, "%s<span class=\"open\">%zu %s</span>", lead, count, is_plural_verb ? "do not apply" : label);
+    }
+}
+
 static void write_verdict(const struct campaign *campaign, const struct campaign_conclusion *conclusion, FILE *out)
 {
     const struct campaign_objection *deciding = campaign_deciding_objection(conclusion);
     size_t held = conclusion->held_count;
     size_t failed = conclusion->failed_count;
     bool has_modes = campaign_has_modes(campaign);
+    bool has_title = has_modes || report_is_sweep(campaign);
+    const char *noun = report_is_sweep(campaign) ? "point" : "scenario";
     size_t broken = campaign_claims_with_bugs(campaign);
+    struct campaign_claims claims;
+    campaign_claims_init(&claims, campaign);
     fputs("<header>\n<p class=\"brand\">Faultline</p>\n<h1>", out);
     if (has_modes) {
         const char *system = campaign_system(campaign);
@@ -140,6 +183,9 @@ static void write_verdict(const struct campaign *campaign, const struct campaign
         fputs("What clients see when ", out);
         report_text_escape(out, is_described ? "your cluster" : system[0] != '\0' ? system : "the cluster");
         fputs(" fails</h1>\n<p class=\"answer\">", out);
+    } else if (has_title) {
+        report_text_escape(out, report_sweep_title(campaign));
+        fputs("</h1>\n<p class=\"answer\">", out);
     }
     if (deciding) {
         fprintf(out, "<span class=\"%s\">", deciding->kind == CAMPAIGN_OBJECTION_UNFINISHED ? "open" : "bad");
@@ -151,16 +197,23 @@ static void write_verdict(const struct campaign *campaign, const struct campaign
     } else if (failed == 0 && broken > 0) {
         fprintf(out, "%zu of %zu scenario%s held, but <span class=\"open\">known bugs break %zu guarantee%s</span>", held,
                 campaign->tally_count, campaign->tally_count == 1 ? "" : "s", broken, broken == 1 ? "" : "s");
+    } else if (failed == 0 && held == campaign->tally_count && claims.corrected_count > 0) {
+        fprintf(out, "%zu scenario%s held", held, held == 1 ? "" : "s");
     } else if (failed == 0 && held == campaign->tally_count) {
-        fprintf(out, "<span class=\"good\">%s held</span>: %zu scenario%s",
-                held == 1 ? "It" : "All", held, held == 1 ? "" : "s");
+        fprintf(out, "<span class=\"good\">%s held</span>: %zu %s%s",
+                held == 1 ? "It" : "All", held, noun, held == 1 ? "" : "s");
     } else {
-        fprintf(out, "<span class=\"%s\">%zu of %zu scenario%s %s</span>",
-                failed > 0 ? "bad" : "open", failed > 0 ? failed : held, campaign->tally_count,
+        fprintf(out, "<span class=\"%s\">%zu of %zu %s%s %s</span>",
+                failed > 0 ? "bad" : "open", failed > 0 ? failed : held, campaign->tally_count, noun,
                 campaign->tally_count == 1 ? "" : "s", failed > 0 ? "failed" : "held");
     }
     write_system(campaign, " on ", out);
-    fputs(has_modes ? ".</p>\n" : "</h1>\n", out);
+    write_open_labels(campaign, out);
+    if (claims.corrected_count > 0) {
+        char headline[SCRIPT_TEXT_MAX];
+        fprintf(out, "; <span class=\"open\">%s</span>", campaign_corrections_headline(&claims, headline));
+    }
+    fputs(has_title ? ".</p>\n" : "</h1>\n", out);
     if (!has_modes) {
         write_totals(campaign, held, out);
     }
@@ -180,6 +233,8 @@ static void write_verdict(const struct campaign *campaign, const struct campaign
         fputs("</p>\n", out);
         free(line);
     }
+    report_html_introduction(campaign, &claims, out);
+    campaign_claims_release(&claims);
     (has_modes ? report_html_table : write_wall)(campaign, out);
     report_html_locks(campaign, out);
     if (broken > 0) {
@@ -208,7 +263,7 @@ void report_html_page(const struct campaign *campaign, const struct report_files
     fputs("</style></head>\n<body>\n", out);
     write_verdict(campaign, &conclusion, out);
     if (report_is_sweep(campaign)) {
-        report_html_experiments(campaign, out);
+        report_html_experiments(campaign, files, out);
     }
     report_steps_html(campaign, out);
     report_html_failures(campaign, out);

@@ -12,6 +12,10 @@
 
 /* The CSS class: "good", "bad" or "open". */
 const char *report_html_class(enum campaign_verdict verdict);
+/* The class of campaign_label_word. */
+const char *report_html_label_class(const struct campaign_tally *tally);
+/* Iterates over the different labels of the class "open", from `*slot` = 0. Returns NULL at the end. */
+const char *report_html_next_open_label(const struct campaign *campaign, size_t *slot, size_t *count);
 /* Does the scenario belong in the failures section? */
 bool report_html_has_failed(const struct campaign_tally *tally);
 /* Writes "election_time" as "election time". */
@@ -26,7 +30,7 @@ void report_html_declared_value(const char *metric, const struct campaign_declar
 void report_html_failures(const struct campaign *campaign, FILE *out);
 /* Writes the checker's name and its message. */
 void report_html_sentence(const struct campaign_failure *failure, FILE *out);
-/* Writes the timeline and the replay line. `diagram` identifies the embedded run; 0 if there is none. */
+/* Writes the replay command and the timeline. `diagram` identifies the embedded run; 0 if there is none. */
 void report_html_failure(const struct campaign *campaign, const struct campaign_tally *tally,
                          const struct campaign_failure *failure, uint32_t diagram, FILE *out);
 

@@ -164,6 +164,10 @@ static void write_all_bugs(const struct script_bugs *bugs, FILE *out)
 
 void report_html_claim_tag(const struct campaign_claim *claim, FILE *out)
 {
+    if (claim->correction) {
+        fputs("<span class=\"tag open\">corrected</span>", out);
+        return;
+    }
     if (claim->has_bugs && claim->verdict == CAMPAIGN_VERDICT_HELD) {
         fputs("<span class=\"tag open\">held here</span>", out);
         return;
@@ -190,14 +194,26 @@ void report_html_broken_claims(const struct campaign *campaign, FILE *out)
     campaign_claims_release(&claims);
 }
 
+/* A claim that has simply held takes one line, until it is opened. */
 static void write_claim(const struct campaign *campaign, const struct campaign_claim *claim, size_t number,
                         FILE *out)
 {
-    fprintf(out, "<article class=\"claim\" id=\"claim%zu\">", number);
+    bool is_plain = campaign_claim_is_upheld(claim) && !claim->has_bugs;
+    bool is_folded =
+        is_plain && campaign_has_modes(campaign); /* Without measurements, the claims are the answer. */
+    fprintf(out, "<details class=\"claim\" id=\"claim%zu\"%s><summary>", number,
+            is_folded ? "" : " open=\"open\"");
     report_html_claim_tag(claim, out);
-    fputs("<div><p class=\"promise\">", out);
+    fputs("<span><span class=\"promise\">", out);
     report_text_escape(out, campaign_claim_sentence(claim));
-    fputs("</p>\n", out);
+    fputs("</span>", out);
+    if (claim->correction) {
+        fputs("<span class=\"correction\">This is our correction, and it held. ", out);
+        report_html_correction(claim, out);
+        fputs("</span>", out);
+    }
+    fputs("</span></summary>\n<div>", out);
+
     if (claim->has_bugs) {
         write_bugs_of(campaign, claim, out);
     }
@@ -206,55 +222,45 @@ static void write_claim(const struct campaign *campaign, const struct campaign_c
     write_figures(campaign, claim->id, out);
     write_notes(campaign, claim->id, out);
     write_carriers(campaign, claim, out);
-    fputs("</div></article>\n", out);
+    fputs("</div></details>\n", out);
 }
 
-static bool is_upheld(const struct campaign_claim *claim)
+static void write_claims_heading(const struct campaign *campaign, const struct campaign_mode *mode, FILE *out)
 {
-    return (claim->verdict == CAMPAIGN_VERDICT_HELD || claim->verdict == CAMPAIGN_VERDICT_MATCHES) &&
-           !claim->has_bugs;
-}
-
-/* Returns how many of the mode's claims are upheld, or how many are not. Writes those unless `out` is NULL. */
-static size_t write_claims(const struct campaign *campaign, const struct campaign_claims *claims,
-                           const struct campaign_mode *mode, bool wants_upheld, FILE *out)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < claims->count; i++) {
-        if (campaign_mode_of_claim(claims->rows[i].id) != mode ||
-            is_upheld(&claims->rows[i]) != wants_upheld) {
-            continue;
-        }
-        count++;
-        if (out) {
-            write_claim(campaign, &claims->rows[i], i + 1, out);
-        }
+    fputs("<h3>What we tested", out);
+    if (campaign_system(campaign)[0] != '\0') {
+        fputs(", on ", out);
+        report_text_escape(out, campaign_system(campaign));
     }
-    return count;
+    fputs("</h3>\n", out);
+    if (campaign_mode_next(campaign, mode, &(size_t){0})) {
+        fputs("<p class=\"soft small\">Each claim has scenarios of its own, with other clusters, loads and "
+              "faults than "
+              "the measurement below. Its figures therefore differ from those.</p>\n",
+              out);
+    }
 }
 
 size_t report_html_claims_of(const struct campaign *campaign, const struct campaign_mode *mode, FILE *out)
 {
     struct campaign_claims claims;
     campaign_claims_init(&claims, campaign);
-    size_t other_count = write_claims(campaign, &claims, mode, false, NULL);
-    size_t upheld_count = write_claims(campaign, &claims, mode, true, NULL);
+    size_t count = 0;
+    for (size_t i = 0; i < claims.count; i++) {
+        if (campaign_mode_of_claim(claims.rows[i].id) != mode) {
+            continue;
+        }
 
-    /* Without measurements, the claims are the page's answer. */
-    bool is_folded = out && upheld_count > 0 && campaign_has_modes(campaign);
-    if (out && mode && other_count + (is_folded ? 0 : upheld_count) > 0) {
-        fputs("<h3>Documented guarantees</h3>\n", out);
-    }
-    (void)write_claims(campaign, &claims, mode, false, out);
-    if (is_folded) {
-        fprintf(out, "<details class=\"fold\"><summary>Guarantees that held: %zu</summary>\n", upheld_count);
-    }
-    (void)write_claims(campaign, &claims, mode, true, out);
-    if (is_folded) {
-        fputs("</details>\n", out);
+        if (count++ == 0 && out && mode) {
+            report_html_documented(mode, out);
+            write_claims_heading(campaign, mode, out);
+        }
+        if (out) {
+            write_claim(campaign, &claims.rows[i], i + 1, out);
+        }
     }
     campaign_claims_release(&claims);
-    return other_count + upheld_count;
+    return count;
 }
 
 void report_html_claims_legend(const struct campaign *campaign, FILE *out)

@@ -112,7 +112,10 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
         fprintf(out, " · at %s of %s time · property: %s", when, campaign_time_kind(&campaign->options->plan),
                 check_info(failure->judge)->promise);
     }
-    fputs("</p>\n", out);
+    fputs("</p>\n<div class=\"replay\"><span>replay it:</span><pre tabindex=\"0\">", out);
+    report_text_escape(out, replay);
+    fputs("</pre><button class=\"copy\" hidden=\"hidden\">copy</button></div>\n", out);
+    free(replay);
     if (failure->event_count > 0) {
         write_timeline(failure, out);
         report_svg_timeline(failure, out);
@@ -139,10 +142,6 @@ void report_html_failure(const struct campaign *campaign, const struct campaign_
                 "\" aria-expanded=\"false\" hidden=\"hidden\">show run diagram</button></div>\n",
                 diagram);
     }
-    fputs("<pre tabindex=\"0\">", out);
-    report_text_escape(out, replay);
-    fputs("</pre>\n", out);
-    free(replay);
 }
 
 static void write_seeds(const struct campaign_tally *tally, FILE *out)

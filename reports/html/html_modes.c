@@ -1,4 +1,4 @@
-/* etcd's page on failure modes, measured: for each mode what clients saw, its pictures, and then its claims. */
+/* etcd's page on failure modes, measured: for each mode its claims, and then what clients saw. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/html/html_modes.h"
 
@@ -13,6 +13,23 @@
 
 #include <stdlib.h>
 #include <string.h>
+
+/* "8 of 8" alone would say that the documentation is right. */
+static void write_corrected_count(const struct campaign *campaign, const struct campaign_mode *mode,
+                                  FILE *out)
+{
+    struct campaign_claims claims;
+    campaign_claims_init(&claims, campaign);
+    size_t count = 0;
+    for (size_t i = 0; i < claims.count; i++) {
+        count += claims.rows[i].correction && campaign_mode_of_claim(claims.rows[i].id) == mode;
+    }
+    campaign_claims_release(&claims);
+
+    if (count > 0) {
+        fprintf(out, "<small class=\"open\">%zu only if corrected</small>", count);
+    }
+}
 
 /* A narrow screen has no room for the head, so each cell carries its own label. */
 static void write_row(const struct campaign *campaign, const struct campaign_row *row, const bool *has_column,
@@ -32,8 +49,12 @@ static void write_row(const struct campaign *campaign, const struct campaign_row
         if (!has_column[column]) {
             continue;
         }
-        fprintf(out, "<td%s data-label=\"%s %s\">%s</td>", row->cells[column].is_bad ? " class=\"bad\"" : "",
+        fprintf(out, "<td%s data-label=\"%s %s\">%s", row->cells[column].is_bad ? " class=\"bad\"" : "",
                 campaign_column_heads[column][0], campaign_column_heads[column][1], row->cells[column].text);
+        if (column == CAMPAIGN_COLUMN_CLAIMS && row->cells[column].text[0] != '\0') {
+            write_corrected_count(campaign, row->mode, out);
+        }
+        fputs("</td>", out);
     }
     fputs("</tr>\n", out);
 }
@@ -147,6 +168,10 @@ static void write_mode(const struct campaign *campaign, const struct campaign_mo
     fprintf(out, "<h2 id=\"%s\">%s</h2>\n<section class=\"card mode\" aria-labelledby=\"%s\">\n", id,
             mode->title, id);
     size_t slot = 0;
+    if (report_html_claims_of(campaign, mode, out) > 0 && campaign_mode_next(campaign, mode, &(size_t){0})) {
+        fputs("<h3>What clients saw</h3>\n", out);
+    }
+
     bool is_first = true;
     for (const struct campaign_tally *tally; (tally = campaign_mode_next(campaign, mode, &slot));) {
         /* A role's second row is folded, to keep the page short. The table's link to it opens it. */
@@ -165,7 +190,6 @@ static void write_mode(const struct campaign *campaign, const struct campaign_mo
         }
         fputs(is_folded ? "</details>\n" : "", out);
     }
-    (void)report_html_claims_of(campaign, mode, out);
     fputs("</section>\n", out);
 }
 

@@ -4,6 +4,7 @@
 #define REPORTS_HTML_HTML_MODES_H
 
 #include "reports/report.h"
+#include "sim/campaign/claims.h"
 #include "sim/campaign/modes/modes.h"
 
 /* One measurement of a comparison. */
@@ -20,6 +21,16 @@ struct report_side {
 void report_html_table(const struct campaign *campaign, FILE *out);
 /* A section for each mode, with its measurements and claims; then the other claims. */
 void report_html_modes(const struct campaign *campaign, const struct report_files *files, FILE *out);
+
+/* --- html_documentation.c --- */
+
+/* For the page's header: what the claims are, and those that hold only in a corrected form. */
+void report_html_introduction(const struct campaign *campaign, const struct campaign_claims *claims,
+                              FILE *out);
+/* A paragraph on what etcd's documentation says, if it has a section on this mode. */
+void report_html_documented(const struct campaign_mode *mode, FILE *out);
+/* Two sentences: what the documentation says, and what is true. */
+void report_html_correction(const struct campaign_claim *claim, FILE *out);
 
 /* --- html_pictures.c --- */
 

@@ -37,8 +37,9 @@ static void write_scripts(const json_t *made, FILE *out)
 {
     const char *file;
     json_t *digits;
-    fprintf(out, "<details><summary>%zu scripts and their SHA-256 hashes</summary>\n<pre>",
-            json_object_size(json_object_get(made, "scripts")));
+    size_t count = json_object_size(json_object_get(made, "scripts"));
+    fprintf(out, "<details><summary>%zu %s</summary>\n<pre>", count,
+            count == 1 ? "script and its SHA-256 hash" : "scripts and their SHA-256 hashes");
     json_object_foreach(json_object_get(made, "scripts"), file, digits)
     {
         report_text_escape(out, json_string_value(digits));

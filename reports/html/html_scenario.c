@@ -145,6 +145,8 @@ static void write_run_count(const struct campaign_tally *tally, enum campaign_ve
         fprintf(out, "%" PRIu64 " of %" PRIu64 " had known findings", tally->known, tally->runs);
     } else if (verdict == CAMPAIGN_VERDICT_VIOLATED && tally->violated == 0) {
         fprintf(out, "an expectation over its %" PRIu64 " runs failed", tally->runs);
+    } else if (campaign_qualifying_reason(tally)) {
+        fprintf(out, "%" PRIu64 " run%s", tally->runs, tally->runs == 1 ? "" : "s");
     } else {
         fprintf(out, "%" PRIu64 " of %" PRIu64 " held", tally->held, tally->runs);
     }
@@ -154,12 +156,12 @@ static void write_scenario(const struct campaign *campaign, size_t slot, FILE *o
 {
     const struct campaign_tally *tally = &campaign->tallies[slot];
     enum campaign_verdict verdict = campaign_verdict_of(tally);
-    const char *colour = report_html_class(verdict);
+    const char *colour = report_html_label_class(tally);
+    const char *label = campaign_label_word(tally);
     fprintf(out, "<details class=\"scenario\" id=\"s%zu\" data-verdict=\"%s\" data-file=\"", slot + 1,
-            colour);
+            strcmp(colour, "open") == 0 ? label : colour);
     report_text_escape(out, tally->scenario->file);
-    fprintf(out, "\"><summary><span class=\"tag %s\">%s</span><span class=\"name\">", colour,
-            campaign_verdict_word(verdict));
+    fprintf(out, "\"><summary><span class=\"tag %s\">%s</span><span class=\"name\">", colour, label);
     report_text_escape(out, tally->scenario->name);
     fputs("</span><span class=\"soft\">", out);
     write_run_count(tally, verdict, out);
@@ -207,9 +209,13 @@ void report_html_scenarios(const struct campaign *campaign, FILE *out)
           "type=\"search\" placeholder=\"find a name, "
           "claim or metric ( / )\" aria-label=\"find scenarios\"/>"
           "<button data-verdict=\"all\" aria-pressed=\"true\">all</button>"
-          "<button data-verdict=\"bad\" aria-pressed=\"false\">failed</button>"
-          "<button data-verdict=\"open\" aria-pressed=\"false\">not run</button>"
-          "<button data-verdict=\"good\" aria-pressed=\"false\">held</button>"
+          "<button data-verdict=\"bad\" aria-pressed=\"false\">failed</button>",
+          out);
+    size_t slot = 0;
+    for (const char *label; (label = report_html_next_open_label(campaign, &slot, &(size_t){0}));) {
+        fprintf(out, "<button data-verdict=\"%s\" aria-pressed=\"false\">%s</button>", label, label);
+    }
+    fputs("<button data-verdict=\"good\" aria-pressed=\"false\">held</button>"
           "<span class=\"soft\" id=\"count\" role=\"status\"></span></div>\n",
           out);
     for (size_t i = 0; i < campaign->tally_count; i++) {

@@ -325,9 +325,10 @@ static json_t *story(const struct campaign_failure *failure)
         if (event->kind == CAMPAIGN_ROW_STATEMENT || event->kind == CAMPAIGN_ROW_REASON) {
             continue;
         }
-        json_array_append_new(all, json_pack("[I,I,s,o,b,b]", (json_int_t)event->time_ns, (json_int_t)event->number,
+        json_array_append_new(all, json_pack("[I,I,s,o,b,b,b]", (json_int_t)event->time_ns, (json_int_t)event->number,
                                              event->member, own_text(report_text_clean(event->text)),
-                                             campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE, event->is_marked));
+                                             campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE, event->is_marked,
+                                             event->is_restated));
     }
     return all;
 }

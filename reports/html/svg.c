@@ -177,7 +177,7 @@ void report_svg_timeline(const struct campaign_failure *failure, FILE *out)
         fprintf(out, "<circle class=\"%s\" cx=\"%.1f\" cy=\"%d\" r=\"%s\"><title>%s ", kind,
                 LANE_LEFT + part * LANE_WIDTH, LANE_TOP + (int)lane * LANE_HEIGHT + LANE_HEIGHT / 2,
                 strcmp(kind, "mark") == 0 ? "3.5" : "5", when);
-        report_text_escape(out, event->member);
+        report_text_escape(out, campaign_row_name(event));
         fputc(' ', out);
         report_text_escape(out, event->text);
         fprintf(out, "</title></circle>");

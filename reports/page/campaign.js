@@ -64,6 +64,11 @@ document.addEventListener("keydown", (event) => {
   }
 });
 
+for (const button of document.querySelectorAll("button.copy")) {
+  button.hidden = false;
+  button.onclick = () => copyText(button.previousElementSibling, button);
+}
+
 /* Assembles a run's page from its events and the shared viewer. */
 function runPage(number) {
   const part = (id) => document.getElementById(id).textContent;

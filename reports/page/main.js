@@ -44,7 +44,13 @@ function look(from, to) {
   lookAtPlaces(placeOf(from), placeOf(to));
 }
 
-function zoom(factor, x = (size.width + GUTTER) / 2) {
+/* The selected event if it is in view, or else the middle. */
+function anchorX() {
+  const time = data.time[focus.selected];
+  return time >= view.from && time <= view.to ? xOf(time) : (size.width + GUTTER) / 2;
+}
+
+function zoom(factor, x = anchorX()) {
   const place = placeOf(timeOf(Math.max(GUTTER, x)));
   lookAtPlaces(place - (place - placeOf(view.from)) * factor, place + (placeOf(view.to) - place) * factor);
 }
@@ -178,7 +184,7 @@ element("timeline").onclick = lookAtTimeline;
 element("timeline").hidden = !timelineSpan();
 element("in").onclick = () => zoom(0.6);
 element("out").onclick = () => zoom(1 / 0.6);
-element("copy").onclick = copyReplay;
+element("copy").onclick = () => copyText(element("replay"), element("copy"));
 element("tab-matters").onclick = () => setTab("matters");
 element("tab-view").onclick = () => setTab("view");
 element("tab-other").onclick = () => setTab("other");
@@ -187,7 +193,16 @@ element("tab-story").onclick = () => setTab("story");
 element("before").onclick = () => step(-1);
 element("after").onclick = () => step(1);
 window.addEventListener("hashchange", followLink);
-element("search").oninput = fillList;
+element("search").oninput = () => {
+  fillList();
+  keepLink();
+};
+element("lane-bar").onscroll = () => {
+  if (Math.abs(element("lane-bar").scrollTop - view.scroll) >= 1) {
+    view.scroll = element("lane-bar").scrollTop;
+    redraw();
+  }
+};
 element("list").onclick = (event) => {
   const row = event.target.closest("li");
   if (row && row.dataset.slot !== undefined) {

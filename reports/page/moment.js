@@ -89,10 +89,22 @@ function step(way) {
 
 let linkTimer = 0;
 
+function isChanged(chip) {
+  return (chip.button.getAttribute("aria-pressed") === "true") !== chip.isOnAtFirst;
+}
+
 function momentLink() {
   const seconds = (ns) => (ns / 1e9).toFixed(9).replace(/0+$/, "").replace(/\.$/, "");
-  const chosen = focus.selected >= 0 ? `&event=${data.number[focus.selected]}` : "";
-  return `#from=${seconds(view.from)}&to=${seconds(view.to)}${chosen}`;
+  const link = new URLSearchParams({ from: seconds(view.from), to: seconds(view.to), tab: listed });
+  if (focus.selected >= 0) { /* Details share the number of the event before them. */
+    const detail = focus.selected - slotOfNumber(data.number[focus.selected]);
+    link.set("event", `${data.number[focus.selected]}${detail > 0 ? `.${detail}` : ""}`);
+  }
+  chips.filter(isChanged).forEach((chip) => link.append("toggle", chip.name));
+  if (element("search").value !== "") {
+    link.set("find", element("search").value);
+  }
+  return `#${link}`;
 }
 
 /* Keeps the URL shareable. An embedded page has no URL to update. */
@@ -110,13 +122,20 @@ function followLink() {
   const asked = new URLSearchParams(location.hash.slice(1));
   const from = parseFloat(asked.get("from")) * 1e9;
   const to = parseFloat(asked.get("to")) * 1e9;
-  const number = parseInt(asked.get("event"), 10);
+  const [number, detail = 0] = (asked.get("event") ?? "").split(".").map((digits) => parseInt(digits, 10));
+  chips.filter((chip) => isChanged(chip) !== asked.getAll("toggle").includes(chip.name)).forEach((chip) => chip.button.click());
+  if (element(`tab-${asked.get("tab")}`)?.hidden === false) {
+    setTab(asked.get("tab"));
+  }
+  element("search").value = asked.get("find") ?? "";
+  fillList();
+
   if (to > from) {
     look(from, to);
   }
-  const slot = data.number.subarray(0, data.count).indexOf(number);
+  const slot = slotOfNumber(number);
   if (slot >= 0) {
-    select(slot, true);
+    select(data.number[slot + detail] === number ? slot + detail : slot, !(to > from));
   }
   return to > from || slot >= 0;
 }

@@ -81,18 +81,9 @@ function sayGap() {
     " Use --until to see an earlier part.";
 }
 
-/* Where the clipboard may not be written to, the line is selected for whoever can. */
-function copyReplay() {
-  const say = (text) => { element("copy").textContent = text; };
-  window.getSelection().selectAllChildren(element("replay"));
-  if (navigator.clipboard) {
-    navigator.clipboard.writeText(about.replay).then(() => say("copied"), () => say("press Ctrl+C"));
-  } else {
-    say("press Ctrl+C");
-  }
-}
-
 /* --- what is shown --- */
+
+const chips = []; /* The address names those that the reader has changed. */
 
 function addChip(parent, text, colour, isOn, toggle) {
   const chip = document.createElement("button");
@@ -108,9 +99,11 @@ function addChip(parent, text, colour, isOn, toggle) {
     const now = chip.getAttribute("aria-pressed") !== "true";
     chip.setAttribute("aria-pressed", String(now));
     toggle(now);
+    keepLink();
     refresh();
   };
   parent.append(chip);
+  chips.push({ name: `${parent.id}.${text}`, button: chip, isOnAtFirst: isOn });
 }
 
 function setShown(set, number, isOn) {
@@ -158,13 +151,15 @@ function addFilters() {
 
 /* --- the list --- */
 
-/* The last events of the kinds that the judge goes by, up to what it found. */
+/* The last events of the kinds that the judge goes by, and the calls of the timeline's clients, up to what it found. */
 function slotsThatMatter() {
   const end = about.failure?.time ?? runEnd;
+  const namedMachines = new Set(lanes.filter((lane) => timelineRows.some((row) => concernsLane(row, lane))).map((lane) => lane.machine));
   const found = [];
   for (let slot = slotAt(end + 1) - 1; slot >= 0 && found.length < ROWS_MAX; slot--) {
     const isMessage = isSend[data.kind[slot]] || isReceive[data.kind[slot]];
-    const matters = (about.kinds[data.kind[slot]].group & about.relevant) !== 0;
+    const groups = about.relevant | (namedMachines.has(data.machine[slot]) ? GROUPS.calls : 0);
+    const matters = (about.kinds[data.kind[slot]].group & groups) !== 0;
     if (matters && !isMessage && !joins(slot)) {
       found.push(slot);
     }
@@ -233,45 +228,57 @@ function fillOther(list) {
   }
 }
 
-function addStatement(list, statement) {
-  const row = child(list, "li", "", statement.failing ? "step statement failing" : "step statement");
-  child(row, "span", "");
-  child(row, "span", secondsText(statement.time_ns, 3), "when");
-  child(row, "span", statement.line || "", "when");
-  child(row, "span", "  ".repeat(statement.depth) + statement.text);
+/* A row of the list: [number, time, line or machine, text]. */
+function addStep(list, className, row, cells) {
+  const item = child(list, "li", "", `step ${className}`);
+  child(item, "span", row?.place ?? "", row ? "badge" : "");
+  child(item, "span", secondsText(cells.time, 3), "when");
+  child(item, "span", cells.who, className.includes("statement") ? "when" : "");
+  const slot = row ? slotOfRow(row) : -1;
+  child(item, "span", cells.text, slot >= 0 && data.time[slot] === row.time && !row.isRestated ? classOf(slot) : "");
+  item.role = "option";
+  if (slot >= 0) {
+    item.dataset.slot = slot;
+  }
+  return item;
+}
+
+/* `restated` is the first fault that the statement stands for, if any. */
+function addStatement(list, statement, restated) {
+  const item = addStep(list, statement.failing ? "statement failing" : "statement", restated,
+    { time: statement.time_ns, who: statement.line || "", text: "  ".repeat(statement.depth) + statement.text });
   if (linesWithEvents.has(statement.line)) {
-    row.dataset.line = statement.line;
+    item.dataset.line = statement.line;
   }
 }
 
-/* How it came to that: rows of the report, each at its event if that is here. */
+/* The console's rows, each at its event if that is here. */
+function addTimeline(list) {
+  const story = about.story ?? [];
+  for (let index = 0; index <= story.length; index++) {
+    const row = timelineRows.find((one) => one.index === index);
+    const statements = (about.statements ?? []).filter((one) => one.events_before === index);
+    statements.forEach((one) => addStatement(list, one, one === statements.at(-1) && row?.isRestated ? row : undefined));
+    if (index < story.length && !row?.isRestated) {
+      const [time, , member, text] = story[index];
+      const className = [row?.isMarked && "marked", row?.isWrong && "wrong"].filter(Boolean).join(" ");
+      addStep(list, className, row, { time, who: shownNames(member).join(" "), text });
+    }
+  }
+}
+
 function fillStory(list) {
   list.replaceChildren();
-  for (const [place, [time, number, member, text]] of about.story.entries()) {
-    (about.statements ?? []).filter((one) => one.events_before === place).forEach((one) => addStatement(list, one));
-    const row = child(list, "li", "", timelineRows[place]?.isWrong ? "step wrong" : "step");
-    child(row, "span", place < timelineRows.length ? place + 1 : "", place < timelineRows.length ? "badge" : "");
-    const slot = slotOfRow(time, number);
-    row.role = "option";
-    if (slot >= 0 && !isStateRow(about.story[place])) {
-      row.dataset.slot = slot;
-    }
-    child(row, "span", secondsText(time, 3), "when");
-    child(row, "span", shownNames(member).join(" "));
-    child(row, "span", text, slot >= 0 && data.time[slot] === time ? classOf(slot) : "");
-  }
+  addTimeline(list);
 
   /* If the rows do not fit, the longest get one line each, until they are pointed at. */
   const byHeight = [...list.children].sort((a, b) => b.offsetHeight - a.offsetHeight);
   for (const row of byHeight) {
     row.classList.toggle("cut", list.scrollHeight > list.clientHeight + 2);
   }
-}
-
-/* A row of a trail has the number of an earlier event, as do the details that follow that. */
-function slotOfRow(time, number) {
-  const slot = slotOfNumber(number);
-  return slot >= 0 && data.time[slot] < time ? slotAt(time + 1) - 1 : slot;
+  if (focus.selected < 0) {
+    list.scrollTop = list.scrollHeight;
+  }
 }
 
 /* -1: the event was left out. */
@@ -291,15 +298,40 @@ function slotOfNumber(number) {
 
 let searchedTexts = null; /* By slot; made for the first search. */
 
+/* What the page says besides its events: the timeline, the diagnosis, and the labels of cuts and other lasting faults. */
+function addShownTexts(list) {
+  addTimeline(list);
+  for (const reason of about.failure?.why ?? []) {
+    addStep(list, "", undefined, { time: about.failure.time ?? runEnd, who: "why", text: reason.text });
+  }
+  for (const lane of lanes.filter((one) => one.isMember || one.isApp || one.machine === 0)) {
+    const cuts = lane.machine === 0 ? [] : lane.cuts.map((cut) => ({ from: cut.from, text: cutText(lane, cut.links) }));
+    for (const span of [...cuts, ...lane.impairments].slice(-ROWS_MAX)) {
+      const item = addStep(list, "", undefined, { time: span.from, who: lane.name, text: span.text });
+      item.dataset.slot = Math.min(slotAt(span.from), data.count - 1);
+    }
+  }
+}
+
 function fillMatches(list, wanted) {
   searchedTexts ??= Array.from({ length: data.count },
     (_, slot) => `${machineName(data.machine[slot])} ${eventText(slot)}`.toLowerCase());
   const slots = [...searchedTexts.keys()].filter((slot) => searchedTexts[slot].includes(wanted));
 
   list.replaceChildren();
+  addShownTexts(list);
+  for (const item of [...list.children]) {
+    const text = `${item.children[2].textContent} ${item.lastChild.textContent}`.toLowerCase();
+    const isListedBelow = slots.slice(-ROWS_MAX).includes(Number(item.dataset.slot));
+    if (!text.includes(wanted) || isListedBelow) {
+      item.remove();
+    }
+  }
+
+  const count = list.children.length + slots.length;
   slots.slice(-ROWS_MAX).forEach((slot) => addRow(list, slot));
   const scope = about.left_out > 0 || about.details_left_out > 0 ? "this page's part of the run" : "the whole run";
-  child(list, "li", `${slots.length} in ${scope}${slots.length > ROWS_MAX ? `; these are the last ${ROWS_MAX}` : ""}`, "rest");
+  child(list, "li", `${count} in ${scope}${slots.length > ROWS_MAX ? `; these are the last ${ROWS_MAX} events` : ""}`, "rest");
 }
 
 function fillList() {
@@ -363,6 +395,7 @@ function setTab(name) {
   element("tab-other").setAttribute("aria-selected", String(name === "other"));
   element("tab-matters").setAttribute("aria-selected", String(name === "matters"));
   element("tab-view").setAttribute("aria-selected", String(name === "view"));
+  keepLink();
   fillList();
 }
 

@@ -7,6 +7,8 @@ const CURVE = about.explanation?.decisive ? 72 : 0; /* Height of the probability
 const AXIS = CURVE + 26;
 const LINES_MAX = 3000; /* Messages drawn one by one. */
 const LABELS_MAX = 60;
+const MEMBER_MIN = 52; /* In a lower lane, captions would cover the role. */
+const SQUEEZE_MIN = 0.75; /* Of the usual height of the other lanes. */
 const BIN = 4; /* Pixels of a count. */
 const EDGE = 7; /* From the middle of a lane to where messages end. */
 
@@ -58,16 +60,36 @@ function rankOf(lane) {
 /* All lanes of a timeline should be in view, so they may be lower than usual. Null if that cannot help. */
 function fittedHeights(memberCount, others) {
   const room = size.height - AXIS;
-  const member = Math.max(40, Math.min(170, (room - others) / Math.max(1, memberCount)));
+  const member = Math.max(MEMBER_MIN, Math.min(170, (room - others) / Math.max(1, memberCount)));
   const scale = Math.min(1, (room - member * memberCount) / Math.max(1, others));
-  return about.story && scale >= 0.5 ? { member, scale } : null;
+  return about.story && scale >= SQUEEZE_MIN ? { member, scale } : null;
+}
+
+/* Of a lane that is no member's. */
+function heightOf(lane) {
+  return lane.machine === 0 ? 28 : lane.isLeases ? lane.rows * LEASE_HEIGHT + 12
+    : lane.isApp ? (leadingLanes.has(lane) ? 76 : 52) : Math.max(24, lane.rows * 10 + 12);
+}
+
+/* In a low window the page grows, and scrolls, until the lanes fit or fill the window. */
+function askForRoom() {
+  const needed = lanes.filter((lane) => !lane.isHidden)
+    .reduce((sum, lane) => sum + (lane.isMember ? MEMBER_MIN : heightOf(lane) * SQUEEZE_MIN), AXIS);
+  const plotHeight = document.getElementById("activity").getBoundingClientRect().height;
+  canvas.closest("main").style.setProperty("--least", `${Math.ceil(plotHeight + Math.min(needed + 1, window.innerHeight))}px`);
+}
+
+/* Lanes that do not fit even then get a scroll bar of their own. */
+function placeLaneBar() {
+  const bar = document.getElementById("lane-bar");
+  bar.hidden = size.content <= size.height + 1;
+  bar.firstChild.style.height = `${size.content}px`;
+  bar.scrollTop = view.scroll;
 }
 
 function layOut() {
   laneList = lanes.filter((lane) => !lane.isHidden).sort((a, b) => rankOf(a) - rankOf(b));
   const members = laneList.filter((lane) => lane.isMember);
-  const heightOf = (lane) => (lane.machine === 0 ? 28 : lane.isLeases ? lane.rows * LEASE_HEIGHT + 12
-    : lane.isApp ? (leadingLanes.has(lane) ? 76 : 52) : Math.max(24, lane.rows * 10 + 12));
   const others = laneList.reduce((sum, lane) => sum + (lane.isMember ? 0 : heightOf(lane)), 0);
   const left = size.height - AXIS - Math.min(others, (size.height - AXIS) / 3);
   const height = Math.max(76, Math.min(170, left / Math.max(1, members.length)));
@@ -80,6 +102,7 @@ function layOut() {
   }
   size.content = top;
   view.scroll = Math.max(0, Math.min(view.scroll, size.content - size.height));
+  placeLaneBar();
 }
 
 /* Spans in order of time, from the first that reaches into view. */
@@ -654,6 +677,7 @@ function drawPast() {
 
 function draw() {
   const ratio = window.devicePixelRatio || 1;
+  askForRoom();
   size.width = canvas.clientWidth;
   size.height = canvas.clientHeight;
   canvas.width = Math.round(size.width * ratio);

@@ -11,20 +11,70 @@ function isStateRow([, , member, text, isState]) {
   return isState ?? (member === "world" && text.startsWith("now "));
 }
 
-/* A row of several machines names them all. */
-const timelineRows = (about.story ?? []).filter((row) => !isStateRow(row))
-  .map(([time, number, member, text, , isMarked], place) => {
+/* A row of several machines names them all. A statement stands for the faults that it says itself, as on the console,
+ * so those share its number. `index` is a row's place in about.story. */
+function readTimelineRows() {
+  let place = 0;
+  return (about.story ?? []).flatMap((row, index) => {
+    const [time, number, member, text, , isMarked, isRestated] = row;
+    if (isStateRow(row)) {
+      return [];
+    }
+
+    const followsStatement = (about.statements ?? []).some((statement) => statement.events_before === index);
+    if (!isRestated || followsStatement || !about.story[index - 1]?.[6]) {
+      place++;
+    }
     const source = text.match(/ ← .*, from (m\d+)/)?.[1];
-    return { time, number, text, place: place + 1, names: shownNames(member), source, caption: captionOf(text, source),
-      isWrong: Boolean(isMarked) };
+    return [{ time, number, text, index, place, names: shownNames(member), source, caption: captionOf(text, source),
+      isMarked: Boolean(isMarked), isRestated: Boolean(isRestated), isWrong: false }];
   });
-for (const [client, time] of about.wrong_replies ?? []) {
-  const own = timelineRows.filter((one) => one.time >= time && one.names[0] === machineName(client));
-  const row = own.findLast((one) => one.time === own[0].time);
-  if (row) {
-    row.isWrong = row.isExposing = true;
+}
+
+/* All of a finding's evidence is marked, but only the reply that has exposed the violation is wrong. */
+function markWrongRow() {
+  for (const [client, time] of about.wrong_replies ?? []) {
+    const own = timelineRows.filter((one) => one.time >= time && one.names[0] === machineName(client));
+    const sameTime = own.filter((one) => one.time === own[0].time);
+    const row = sameTime.findLast((one) => one.isMarked) ?? sameTime.at(-1);
+    if (row) {
+      row.isWrong = row.isExposing = true;
+    }
+  }
+
+  const last = timelineRows.findLast((row) => row.isMarked);
+  if (last && !timelineRows.some((row) => row.isWrong)) {
+    last.isWrong = true;
   }
 }
+
+/* A row without an event of its own has the number of whichever came before it. Its event is then the last that its
+ * machine has had by that time, preferably a message that it has received. Returns -1 if the page lacks that. */
+function slotOfRow(row) {
+  const numbered = slotOfNumber(row.number);
+  const isOwn = (slot) => row.names[0] === "world" || concernsLane(row, laneOf.get(data.machine[slot]));
+  if (numbered >= 0 && data.time[numbered] === row.time && isOwn(numbered) && data.kind[numbered] !== KIND["system calls"]) {
+    return numbered;
+  }
+  if (row.time < wholeFrom) {
+    return -1;
+  }
+
+  let latest = -1;
+  for (let slot = slotAt(row.time + 1) - 1; slot >= 0 && (latest < 0 || data.time[slot] === row.time); slot--) {
+    if (!isOwn(slot) || data.kind[slot] === KIND["system calls"]) {
+      continue;
+    }
+    if (data.time[slot] === row.time && isReceive[data.kind[slot]] && !row.text.includes("send")) {
+      return slot;
+    }
+    latest = Math.max(latest, slot);
+  }
+  return latest;
+}
+
+const timelineRows = readTimelineRows();
+markWrongRow();
 let badges = []; /* As last drawn. */
 
 /* Without long ids and a reply's details, for which the lanes have no room. */
@@ -191,7 +241,7 @@ function drawTimeline() {
 
 function pickBadge(x, y) {
   const row = badges.find((badge) => Math.hypot(badge.x - x, badge.y - y) <= BADGE)?.row;
-  return row && { slot: slotOfRow(row.time, row.number), title: `${row.place}. ${row.text.slice(0, 400)}`, rest: timeText(row.time) };
+  return row && { slot: slotOfRow(row), title: `${row.place}. ${row.text.slice(0, 400)}`, rest: timeText(row.time) };
 }
 
 /* From the first row to the violation. Rows at time 0 only describe the start, and would squeeze a linear axis. */

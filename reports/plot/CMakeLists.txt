@@ -8,4 +8,5 @@ target_sources(faultline_reports PRIVATE
     plot_axis.c
     plot_page.c
     plot_units.c
+    readings.c
 )

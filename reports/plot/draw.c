@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { PATH_MAX_BYTES = 4096, NAME_MAX_BYTES = 200, UNKNOWN_PROGRAM = 127 };
+enum { PATH_MAX_BYTES = 4096, NAME_MAX_BYTES = REPORT_FIGURE_NAME_BYTES, UNKNOWN_PROGRAM = 127 };
 
 /* --- gnuplot --- */
 
@@ -90,8 +90,9 @@ static bool clear_date(const char *path)
 
 /* --- figures --- */
 
-/* "SLUG", "SLUG_by-size" or "SLUG_2". Slugs have no underscore, so experiments cannot collide. */
-static void name_of(const struct report_experiment *experiment, uint32_t slot, char out[NAME_MAX_BYTES])
+/* Slugs have no underscore, so experiments cannot collide. */
+void report_figure_name(const struct report_experiment *experiment, uint32_t slot,
+                        char out[REPORT_FIGURE_NAME_BYTES])
 {
     char own[NAME_MAX_BYTES / 2];
     script_figure_name(&experiment->whole->figures[slot], slot, own, sizeof own);
@@ -125,7 +126,7 @@ static void remove_pictures(const char *folder, const char *name)
 
 static bool draw_one(const struct report_experiment *experiment, uint32_t slot, const char *folder,
                      const char *name, const char *origin, struct report_omissions *omissions,
-                     char why[REPORT_WHY_MAX])
+                     struct report_readings *readings, char why[REPORT_WHY_MAX])
 {
     char path[PATH_MAX_BYTES];
     (void)snprintf(path, sizeof path, "%s/%s.gp", folder, name);
@@ -135,8 +136,8 @@ static bool draw_one(const struct report_experiment *experiment, uint32_t slot, 
                        sim_guard_conflict() ? sim_guard_conflict() : "cannot be written");
         return false;
     }
-    bool is_good =
-        report_plot_counting(experiment, &experiment->whole->figures[slot], name, script, omissions, why);
+    bool is_good = report_plot_counting(experiment, &experiment->whole->figures[slot], name, script,
+                                        omissions, readings, why);
     if (fclose(script) != 0) {
         (void)snprintf(why, REPORT_WHY_MAX, "was only partly written");
         return false;
@@ -152,7 +153,7 @@ static bool draw_one(const struct report_experiment *experiment, uint32_t slot, 
     (void)snprintf(path, sizeof path, "%s/%s.svg", folder, name);
     is_good = report_svg_describe(path, origin);
     (void)snprintf(path, sizeof path, "%s/%s.pdf", folder, name);
-    return is_good && clear_date(path);
+    return is_good && (readings || clear_date(path));
 }
 
 static void warn_of_omissions(const struct report_omissions *omissions, const char *folder, const char *name)
@@ -173,9 +174,9 @@ bool report_draw(const struct report_experiment *experiment, const char *folder,
     for (uint32_t slot = 0; slot < experiment->whole->figure_count; slot++) {
         char name[NAME_MAX_BYTES];
         char why[REPORT_WHY_MAX] = "";
-        name_of(experiment, slot, name);
+        report_figure_name(experiment, slot, name);
         struct report_omissions omissions = {0};
-        if (draw_one(experiment, slot, folder, name, origin, &omissions, why)) {
+        if (draw_one(experiment, slot, folder, name, origin, &omissions, NULL, why)) {
             warn_of_omissions(&omissions, folder, name);
         } else if (is_good) {
             is_good = false;
@@ -201,7 +202,8 @@ static char *read_text(const char *path)
 }
 
 char *report_draw_svg_counting(const struct report_experiment *experiment, uint32_t slot,
-                               struct report_omissions *omissions, char why[REPORT_WHY_MAX])
+                               struct report_omissions *omissions, struct report_readings *readings,
+                               char why[REPORT_WHY_MAX])
 {
     const char *temporary = getenv("TMPDIR");
     char folder[PATH_MAX_BYTES / 2];
@@ -214,7 +216,14 @@ char *report_draw_svg_counting(const struct report_experiment *experiment, uint3
 
     char path[PATH_MAX_BYTES];
     (void)snprintf(path, sizeof path, "%s/figure.svg", folder);
-    char *svg = draw_one(experiment, slot, folder, "figure", "{}", omissions, why) ? read_text(path) : NULL;
+    char *svg =
+        draw_one(experiment, slot, folder, "figure", "{}", omissions, readings, why) ? read_text(path) : NULL;
+
+    (void)snprintf(path, sizeof path, "%s/" REPORT_FRAMES_FILE, folder);
+    char *frames = read_text(path);
+    report_readings_place(readings, frames);
+    free(frames);
+    (void)unlink(path);
 
     static const char *const endings[] = {"gp", "svg", "pdf", "png"};
     for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#define _POSIX_C_SOURCE 200809L
+#define _XOPEN_SOURCE 700 /* realpath */
 #include "reports/plot/figures.h"
 
 #include "reports/plot/draw.h"
@@ -8,8 +8,10 @@
 #include "reports/write_error.h"
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
+#include "sim/base/text.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/interval.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/campaign/verdicts/demand.h"
 #include "sim/campaign/verdicts/verdict.h"
 
@@ -26,6 +28,7 @@ enum { PATH_MAX_BYTES = 4096, SLUG_MAX = 84 };
 struct report_figures {
     char folder[PATH_MAX_BYTES / 2];
     char db[PATH_MAX_BYTES];
+    char page[PATH_MAX_BYTES];
     bool has_figures; /* Else tables only. */
     const struct script_scenario *writing; /* Whose values are being written; NULL: nobody's. */
     FILE *values;
@@ -83,8 +86,7 @@ static const char *new_slug(struct report_figures *figures, const struct script_
     return out;
 }
 
-/* NULL: it has no run, and so no file. */
-static const char *find_slug(const struct report_figures *figures, const struct script_scenario *whole)
+const char *report_figures_slug(const struct report_figures *figures, const struct script_scenario *whole)
 {
     for (size_t i = 0; i < figures->slug_count; i++) {
         if (figures->wholes[i] == whole) {
@@ -162,12 +164,50 @@ struct report_figures *report_figures_new(const char *folder, bool has_figures, 
     figures->has_figures = has_figures;
     (void)snprintf(figures->folder, sizeof figures->folder, "%s", folder);
     (void)snprintf(figures->db, sizeof figures->db, "%s/results.db", folder);
+    (void)snprintf(figures->page, sizeof figures->page, "%s/index.html", folder);
     return figures;
 }
 
 const char *report_figures_db(const struct report_figures *figures)
 {
     return figures->db;
+}
+
+const char *report_figures_page(const struct report_figures *figures)
+{
+    return figures->page;
+}
+
+bool report_figures_are_drawn(const struct report_figures *figures)
+{
+    return figures->has_figures;
+}
+
+char *report_figures_path_from(const struct report_figures *figures, const char *page)
+{
+    char from[PATH_MAX_BYTES];
+    char to[PATH_MAX_BYTES + 1];
+    if (!realpath(page, from) || !realpath(figures->folder, to)) {
+        return NULL;
+    }
+    if (!sim_ends_with(to, "/")) {
+        sim_text_append(to, sizeof to, "/");
+    }
+
+    size_t common = 0;
+    for (size_t size = 0; from[size] != '\0' && from[size] == to[size]; size++) {
+        if (from[size] == '/') {
+            common = size + 1;
+        }
+    }
+
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
+    for (const char *slash = strchr(from + common, '/'); slash; slash = strchr(slash + 1, '/')) {
+        fputs("../", out);
+    }
+    fputs(to + common, out);
+    return campaign_text_close(&text);
 }
 
 /* --- tables --- */
@@ -368,7 +408,7 @@ enum report_figures_status report_figures_end(struct report_figures *figures, co
     for (size_t first = 0; first < campaign->tally_count;) {
         const struct campaign_tally *tally = &campaign->tallies[first];
         struct report_experiment experiment = {.whole = whole_of(tally->file, tally->scenario), .tallies = tally};
-        experiment.slug = find_slug(figures, experiment.whole);
+        experiment.slug = report_figures_slug(figures, experiment.whole);
         while (first < campaign->tally_count &&
                whole_of(campaign->tallies[first].file, campaign->tallies[first].scenario) ==
                    experiment.whole) {

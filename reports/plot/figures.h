@@ -19,6 +19,14 @@ enum report_figures_status {
 struct report_figures *report_figures_new(const char *folder, bool has_figures, char error[REPORT_TEXT_MAX]);
 /* Where the results file belongs: "FOLDER/results.db". */
 const char *report_figures_db(const struct report_figures *figures);
+/* Where the folder's own page belongs: "FOLDER/index.html". */
+const char *report_figures_page(const struct report_figures *figures);
+/* Whether the folder gets figures, and not only tables. */
+bool report_figures_are_drawn(const struct report_figures *figures);
+/* What the names of an experiment's files begin with. NULL: it has no run, and so no file. */
+const char *report_figures_slug(const struct report_figures *figures, const struct script_scenario *whole);
+/* The way from the folder of that page to this one, such as "../raft/" or "", for free(); or NULL if there is none. */
+char *report_figures_path_from(const struct report_figures *figures, const char *page);
 /* A run of one of the plan's points; they come point by point. */
 void report_figures_put_run(struct report_figures *figures, const struct campaign_unit *unit, uint64_t seed,
                             const struct campaign_result *result);

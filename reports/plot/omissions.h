@@ -4,6 +4,7 @@
 #define REPORTS_PLOT_OMISSIONS_H
 
 #include "reports/plot/plot.h"
+#include "reports/plot/readings.h"
 
 enum report_omission {
     REPORT_OMITS_UNMEASURED,   /* Points of the grid without a value. */
@@ -29,15 +30,16 @@ struct report_omissions {
     size_t counts[REPORT_OMISSION_KINDS];
 };
 
-/* Works as report_plot does, and counts what the figure leaves out. */
+/* Writes a figure's script, and counts what it leaves out. `readings` may be NULL. */
 bool report_plot_counting(const struct report_experiment *experiment, const struct script_figure *figure,
                           const char *name, FILE *out, struct report_omissions *omissions,
-                          char why[REPORT_WHY_MAX]);
+                          struct report_readings *readings, char why[REPORT_WHY_MAX]);
 /* Writes the warning for one kind. Returns false if the figure omits nothing of that kind. */
 bool report_omission_text(const struct report_omissions *omissions, enum report_omission kind,
                           char out[REPORT_WHY_MAX]);
-/* Works as report_draw_svg does, and counts what the figure leaves out. */
+/* Returns a figure for a page, for free(), and its readings; or NULL. */
 char *report_draw_svg_counting(const struct report_experiment *experiment, uint32_t slot,
-                               struct report_omissions *omissions, char why[REPORT_WHY_MAX]);
+                               struct report_omissions *omissions, struct report_readings *readings,
+                               char why[REPORT_WHY_MAX]);
 
 #endif

@@ -205,7 +205,37 @@ static size_t next_rank(size_t rank, size_t count)
     return rank + (step > 0 ? step : 1);
 }
 
-static size_t put_steps(struct report_drawing *plot, const struct campaign_metric *metric)
+/* The band holds the whole distribution with 95 % confidence. A logarithmic axis ends at the share of one sample. */
+static struct campaign_interval band_of(const struct report_drawing *plot, const struct campaign_tally *tally,
+                                        const struct campaign_metric *metric, double share)
+{
+    struct campaign_interval band;
+    campaign_interval_distance(share, campaign_interval_sample_size(metric), campaign_censored(tally), &band);
+    if (plot->y.is_log) {
+        band.low = fmax(band.low, 1 / (double)metric->count);
+    }
+    return band;
+}
+
+/* Each step has two rows of x, y, low and high, so that the band rises where the curve does. */
+static size_t put_band(struct report_drawing *plot, const struct campaign_tally *tally,
+                       const struct campaign_metric *metric)
+{
+    size_t rows = 0;
+    for (size_t rank = 1; rank < metric->count; rank = next_rank(rank, metric->count)) {
+        const double ends[] = {metric->values[rank - 1], metric->values[next_rank(rank, metric->count) - 1]};
+        double share = (double)rank / (double)metric->count;
+        const struct campaign_interval band = band_of(plot, tally, metric, share);
+        for (size_t side = 0; side < 2 && !is_below_log(&plot->x, ends[0]); side++, rows++) {
+            fprintf(plot->out, "%.9g %.9g %.4g %.4g\n", ends[side] / plot->x.unit_size, share / plot->y.unit_size,
+                    band.low / plot->y.unit_size, band.high / plot->y.unit_size);
+        }
+    }
+    return rows;
+}
+
+static size_t put_steps(struct report_drawing *plot, const struct campaign_tally *tally,
+                        const struct campaign_metric *metric)
 {
     size_t hidden = 0;
     while (hidden < metric->count && is_below_log(&plot->x, metric->values[hidden])) {
@@ -224,6 +254,10 @@ static size_t put_steps(struct report_drawing *plot, const struct campaign_metri
         double share = (double)rank / (double)metric->count;
         if (put_row_of(plot, value, share, rank - drawn_rank)) {
             fputc('\n', plot->out);
+            if (rank > hidden) {
+                const struct campaign_interval band = band_of(plot, tally, metric, share);
+                report_readings_add(plot, value, share, band.low, band.high);
+            }
             bool is_hidden = is_cut_off(plot, value, share);
             block->rows_before_range += is_hidden && block->rows_before_range == rows;
             block->hidden_rows += is_hidden;
@@ -246,7 +280,9 @@ static void put_distribution(struct report_drawing *plot, const struct campaign_
     }
     count_missing_runs(plot, tally, plot->figure->x);
     begin_block(plot, REPORT_OURS, panel, label, NULL);
-    end_block(plot, put_steps(plot, metric));
+    end_block(plot, put_steps(plot, tally, metric));
+    begin_block(plot, REPORT_BAND, panel, label, NULL);
+    end_block(plot, put_band(plot, tally, metric));
     if (plot->figure->curve_count > 0) {
         return; /* They lie on those. */
     }
@@ -320,8 +356,8 @@ static double place_of_published(const struct report_drawing *plot, double x)
 }
 
 /* Of the bar that shows how sure a point is, and the line's end; NaN, and no bar: nothing bounds it. */
-static void put_ends(struct report_drawing *plot, const struct campaign_tally *tally, const char *stat,
-                     const char *of)
+static struct campaign_interval put_ends(struct report_drawing *plot, const struct campaign_tally *tally,
+                                         const char *stat, const char *of)
 {
     const struct campaign_metric *metric = campaign_tally_metric(tally, of);
     struct campaign_interval interval;
@@ -334,13 +370,15 @@ static void put_ends(struct report_drawing *plot, const struct campaign_tally *t
     if (is_bounded) {
         fprintf(plot->out, " %.9g %.9g\n", report_axis_place(&plot->y, interval.low),
                 report_axis_place(&plot->y, interval.high));
-    } else {
-        bool is_exact = strcmp(stat, "count") == 0 || strcmp(stat, "min") == 0 || strcmp(stat, "max") == 0;
-        bool has_failed_runs = campaign_censored(tally) > 0;
-        plot->omitted[REPORT_OMITS_INTERVAL] += !is_exact && !has_failed_runs;
-        plot->omitted[REPORT_OMITS_FAILED_INTERVAL] += !is_exact && has_failed_runs;
-        fprintf(plot->out, " NaN NaN\n");
+        return interval;
     }
+
+    bool is_exact = strcmp(stat, "count") == 0 || strcmp(stat, "min") == 0 || strcmp(stat, "max") == 0;
+    bool has_failed_runs = campaign_censored(tally) > 0;
+    plot->omitted[REPORT_OMITS_INTERVAL] += !is_exact && !has_failed_runs;
+    plot->omitted[REPORT_OMITS_FAILED_INTERVAL] += !is_exact && has_failed_runs;
+    fprintf(plot->out, " NaN NaN\n");
+    return (struct campaign_interval){(double)NAN, (double)NAN};
 }
 
 /* A point of a line, and its place along the grid axis that the line follows. */
@@ -409,7 +447,8 @@ static size_t put_measured_points(struct report_drawing *plot, const struct stop
         plot->omitted[REPORT_OMITS_UNMEASURED] += !isfinite(x) || !isfinite(y);
 
         if (put_row(plot, x, y)) {
-            put_ends(plot, stops[i].tally, stat, of);
+            const struct campaign_interval interval = put_ends(plot, stops[i].tally, stat, of);
+            report_readings_add(plot, x, y, interval.low, interval.high);
             if (strcmp(stat, "count") != 0) {
                 count_missing_runs(plot, stops[i].tally, of);
             }
@@ -526,6 +565,7 @@ static void put_series(struct report_drawing *plot, const struct campaign_tally 
                 NULL);
     for (size_t i = 0; i < count; i++) {
         if (put_row(plot, steps[i].time_s, steps[i].median)) {
+            report_readings_add(plot, steps[i].time_s, steps[i].median, steps[i].low, steps[i].high);
             double low = plot->y.is_log && steps[i].low <= 0 ? steps[i].median : steps[i].low;
             low = report_axis_place(&plot->y, low);
             fprintf(plot->out, " %.9g %.9g", low, report_axis_place(&plot->y, steps[i].high));
@@ -715,14 +755,15 @@ static void count_mistakes_of_scale(struct report_drawing *plot)
 
 bool report_plot_counting(const struct report_experiment *experiment, const struct script_figure *figure,
                           const char *name, FILE *out, struct report_omissions *omissions,
-                          char why[REPORT_WHY_MAX])
+                          struct report_readings *readings, char why[REPORT_WHY_MAX])
 {
     const struct script_scenario *whole = experiment->whole;
     struct report_drawing plot = {.experiment = experiment,
                                   .figure = figure,
                                   .out = out,
                                   .panel_count = 1,
-                                  .omitted = omissions->counts};
+                                  .omitted = omissions->counts,
+ .readings = readings};
     plot.panels = figure->panels ? campaign_grid_axis(whole, figure->panels) : whole->axis_count;
     if (plot.panels < whole->axis_count) {
         plot.panel_count = whole->axes[plot.panels].value_count;
@@ -735,6 +776,9 @@ bool report_plot_counting(const struct report_experiment *experiment, const stru
     bool has_ours = plot.numbers[REPORT_OURS] > 0;
     for (uint32_t i = 0; i < figure->curve_count; i++) {
         put_curve(&plot, &figure->curves[i]);
+    }
+    if (readings) {
+        report_readings_describe(&plot);
     }
     if (has_ours) {
         report_page_put(&plot, name);

@@ -85,7 +85,16 @@ static void put_published_style(const struct report_drawing *plot, size_t label,
     }
 }
 
-/* Starts one plot of a block, up to its x column. Within a category, the curves stand side by side. */
+double report_page_category_offset(const struct report_drawing *plot, size_t label)
+{
+    if (!plot->x.has_categories) {
+        return 0;
+    }
+    double width = plot->kind == REPORT_BARS ? BARS_WIDTH : MARKS_WIDTH;
+    return (((double)label + 0.5) / (double)plot->label_count - 0.5) * width;
+}
+
+/* Starts one plot of a block, up to its x column. */
 static void put_source(const struct report_drawing *plot, const struct report_block *block, const char *every)
 {
     fprintf(plot->out, ", \\\n  $%c%zu%s using ", report_block_letters[block->kind], block->number, every);
@@ -93,8 +102,7 @@ static void put_source(const struct report_drawing *plot, const struct report_bl
         fputc('1', plot->out);
         return;
     }
-    double width = plot->kind == REPORT_BARS ? BARS_WIDTH : MARKS_WIDTH;
-    fprintf(plot->out, "($1%+.4f)", (((double)block->label + 0.5) / (double)plot->label_count - 0.5) * width);
+    fprintf(plot->out, "($1%+.4f)", report_page_category_offset(plot, block->label));
 }
 
 /* Adds confidence bars to a measured curve, or a few markers to one with many points. */
@@ -125,6 +133,20 @@ static void put_marks(const struct report_drawing *plot, const struct report_blo
 /* Panels are painted in this order, so that no band hides a curve. */
 enum layer { LAYER_FAULTS, LAYER_BANDS, LAYER_CURVES, LAYER_COUNT };
 
+/* A line whose x is a statistic may turn back, so it has only the bars. */
+static bool has_band(const struct report_drawing *plot, const struct report_block *block)
+{
+    bool follows_x = plot->kind == REPORT_TIME || (plot->kind == REPORT_LINE && plot->x.list);
+    return block->kind == REPORT_BAND || (block->kind == REPORT_OURS && follows_x);
+}
+
+/* Curves over time often coincide, while the others seldom overlap more than a neighbour. */
+static double band_opacity(const struct report_drawing *plot)
+{
+    size_t overlapping = plot->kind == REPORT_TIME || plot->label_count < 2 ? plot->label_count : 2;
+    return BANDS_OPACITY / (double)(overlapping + 1);
+}
+
 static void put_block(const struct report_drawing *plot, const struct report_block *block, enum layer layer)
 {
     if (layer == LAYER_FAULTS && block->kind == REPORT_FAULTS) {
@@ -135,17 +157,17 @@ static void put_block(const struct report_drawing *plot, const struct report_blo
             plot->out,
             ":(0):(1) axes x1y2 with filledcurves fs transparent solid %.3f noborder lc rgb 'black' notitle",
             FAULTS_OPACITY / (double)(curve_count < SHADES_MAX ? curve_count : SHADES_MAX));
-    } else if (layer == LAYER_BANDS && block->kind == REPORT_OURS && plot->kind == REPORT_TIME) {
+    } else if (layer == LAYER_BANDS && has_band(plot, block)) {
         put_source(plot, block, "");
         fprintf(plot->out, ":3:4 with filledcurves fs transparent solid %.3f noborder lc rgb '%s' notitle",
-                BANDS_OPACITY / (double)(plot->label_count + 1), colours[style_of(block->label)]);
+                band_opacity(plot), colours[style_of(block->label)]);
     } else if (layer == LAYER_CURVES && block->kind == REPORT_OURS) {
         put_source(plot, block, "");
         fputs(":2", plot->out);
         put_curve_style(plot, block->label, false);
         fputs(" notitle", plot->out);
         put_marks(plot, block);
-    } else if (layer == LAYER_CURVES && block->kind != REPORT_FAULTS) {
+    } else if (layer == LAYER_CURVES && (block->kind == REPORT_EXPECTED || block->kind == REPORT_PUBLISHED)) {
         put_source(plot, block, "");
         fputs(":2", plot->out);
         put_published_style(plot, block->label, block->curve);
@@ -307,7 +329,7 @@ static void put_terminals(const struct report_drawing *plot, const char *name, c
 {
     fprintf(
         plot->out,
-        "do for [form in 'svg pdf png'] {\n"
+        "do for [form in '%s'] {\n"
         "if (form eq 'svg') { set terminal svg size %u,%u fixed noenhanced font 'sans-serif,10' background "
         "'white' }\n"
         "if (form eq 'pdf') { set terminal pdfcairo size %.3fin,%.3fin noenhanced font 'sans-serif,7.5' "
@@ -315,8 +337,8 @@ static void put_terminals(const struct report_drawing *plot, const char *name, c
         "if (form eq 'png') { set terminal pngcairo size %u,%u noenhanced font 'sans-serif,7.5' fontscale 3 "
         "pointscale 3.6 linewidth 3.9 background 'white' }\n"
         "set output '%s.'.form\n",
-        layout->width, layout->height, layout->width / 96.0, layout->height / 96.0, layout->width * PNG_SCALE,
-        layout->height * PNG_SCALE, name);
+        plot->readings ? "svg" : "svg pdf png", layout->width, layout->height, layout->width / 96.0,
+        layout->height / 96.0, layout->width * PNG_SCALE, layout->height * PNG_SCALE, name);
 }
 
 /* Attached to the first panel, so that it is drawn once. */
@@ -431,6 +453,9 @@ void report_page_put(const struct report_drawing *plot, const char *name)
                    plot->figure->title ? plot->figure->title : plot->experiment->whole->name);
     struct layout layout = layout_of(plot, title);
     FILE *out = plot->out;
+    if (plot->readings) {
+        fputs("set print '" REPORT_FRAMES_FILE "'\n", out);
+    }
     put_terminals(plot, name, &layout);
     fputs("set multiplot\n", out);
     put_axes(plot, &layout);
@@ -442,6 +467,9 @@ void report_page_put(const struct report_drawing *plot, const char *name)
             put_panel_title(plot, panel);
         }
         put_panel(plot, panel);
+        if (plot->readings) {
+            report_readings_put_frame(out);
+        }
         fputs(panel == 0 ? "unset label\n" : "", out);
     }
     if (layout.key_columns > 0) {

@@ -6,13 +6,21 @@
 
 #include "reports/plot/plot.h"
 #include "reports/plot/plot_axis.h"
+#include "reports/plot/readings.h"
 
 /* REPORT_MARKS is a line figure whose x axis has categories, which no line may join. */
 enum report_figure_kind { REPORT_LINE, REPORT_CDF, REPORT_MARKS, REPORT_BARS, REPORT_TIME };
 
-enum report_block_kind { REPORT_OURS, REPORT_EXPECTED, REPORT_PUBLISHED, REPORT_FAULTS, REPORT_BLOCK_KINDS };
-/* The prefix of each kind of gnuplot data block: "$c0", "$p0", "$q0", "$f0". */
-static const char report_block_letters[] = "cpqf";
+enum report_block_kind {
+    REPORT_OURS,
+    REPORT_EXPECTED,
+    REPORT_PUBLISHED,
+    REPORT_FAULTS,
+    REPORT_BAND,
+    REPORT_BLOCK_KINDS
+};
+/* The prefix of each kind of gnuplot data block: "$c0", "$p0", "$q0", "$f0", "$b0". */
+static const char report_block_letters[] = "cpqfb";
 
 /* A data block, with its panel and style. */
 struct report_block {
@@ -40,11 +48,14 @@ struct report_drawing {
     size_t numbers[REPORT_BLOCK_KINDS]; /* Blocks of each kind. */
     char **labels;                      /* A curve has the same colour in all panels. */
     size_t label_count;
-    const char *names; /* The grid axis that the labels are values of, or NULL. */
-    uint32_t along;    /* The grid axis that a line follows, or axis_count. */
-    size_t *omitted;   /* What is left out, counted by enum report_omission. */
+    const char *names;                /* The grid axis that the labels are values of, or NULL. */
+    uint32_t along;                   /* The grid axis that a line follows, or axis_count. */
+    size_t *omitted;                  /* What is left out, counted by enum report_omission. */
+    struct report_readings *readings; /* NULL unless the figure is for a page, which needs only the SVG. */
 };
 
+/* Within a category, the curves stand side by side. Returns how far this one is from the middle. */
+double report_page_category_offset(const struct report_drawing *plot, size_t label);
 /* Writes the gnuplot commands that follow the data and draw NAME.svg, .pdf and .png. */
 void report_page_put(const struct report_drawing *drawing, const char *name);
 

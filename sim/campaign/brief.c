@@ -194,11 +194,6 @@ static void print_source(FILE *out, const struct campaign *campaign)
     sim_console_fill(out, 0, 2, text);
 }
 
-static bool is_upheld(const struct campaign_claim *claim)
-{
-    return claim->verdict == CAMPAIGN_VERDICT_HELD || claim->verdict == CAMPAIGN_VERDICT_MATCHES;
-}
-
 /* Below the table of failures, which counts the other claims. */
 static void print_remaining_claims(const struct claim_table *table)
 {
@@ -207,7 +202,7 @@ static void print_remaining_claims(const struct claim_table *table)
         const struct campaign_claim *claim = &table->claims->rows[slot];
         if (claim->verdict == CAMPAIGN_VERDICT_NOT_FIT) {
             inapplicable++;
-        } else if (!is_upheld(claim) || !campaign_mode_of_claim(claim->id)) {
+        } else if (!campaign_claim_is_upheld(claim) || !campaign_mode_of_claim(claim->id)) {
             campaign_print_verdict_in(table->printer, claim->verdict, table->indent - 4);
             sim_console_fill(table->printer->out, table->indent, table->indent,
                              campaign_claim_sentence(claim));
@@ -220,40 +215,20 @@ static void print_remaining_claims(const struct claim_table *table)
     }
 }
 
-static bool upholds(const struct campaign_claims *claims, const char *id)
-{
-    for (size_t slot = 0; slot < claims->count; slot++) {
-        if (strcmp(claims->rows[slot].id, id) == 0) {
-            return is_upheld(&claims->rows[slot]);
-        }
-    }
-    return false;
-}
-
 /* "8 of 8" alone would say that the documentation is right. */
 static void print_corrections(FILE *out, const struct campaign_claims *claims)
 {
-    static const struct {
-        const char *id, *truth;
-    } corrections[] = {
-#define CLAIM(...)
-#define CORRECTED(id, truth) {id, truth},
-#include "sim/campaign/claims.def"
-#undef CLAIM
-    };
-
     char truths[SCRIPT_TEXT_MAX] = "";
-    size_t count = 0;
-    for (size_t slot = 0; slot < sizeof corrections / sizeof corrections[0]; slot++) {
-        if (upholds(claims, corrections[slot].id)) {
-            sim_text_append_item(truths, sizeof truths, ", and ", "%s", corrections[slot].truth);
-            count++;
+    for (size_t slot = 0; slot < claims->count; slot++) {
+        if (claims->rows[slot].correction) {
+            sim_text_append_item(truths, sizeof truths, ", and ", "%s", claims->rows[slot].correction->truth);
         }
     }
 
-    if (count > 0) {
-        int used = fprintf(out, "%zu claim%s only in a corrected form, which we tested instead: ", count,
-                           count == 1 ? " holds" : "s hold");
+    if (claims->corrected_count > 0) {
+        char headline[SCRIPT_TEXT_MAX];
+        int used =
+            fprintf(out, "%s, which we tested instead: ", campaign_corrections_headline(claims, headline));
         sim_console_fill(out, used, 2, truths);
     }
 }
@@ -350,8 +325,8 @@ static void print_scenarios(const struct campaign_printer *printer, const struct
                     METRIC_COLUMNS, "metric");
             has_head = true;
         }
-        if (campaign_is_untested(tally)) {
-            fprintf(printer->out, "  %-*s", VERDICT_COLUMNS - 2, "not tested");
+        if (campaign_qualifying_reason(tally)) {
+            fprintf(printer->out, "  %-*s", VERDICT_COLUMNS - 2, campaign_label_word(tally));
         } else {
             campaign_print_verdict(printer, campaign_label_of(tally));
         }

@@ -17,6 +17,12 @@ static const struct campaign_promise promises[] = {
 #include "sim/campaign/claims.def"
 };
 
+static const struct campaign_correction corrections[] = {
+#define CLAIM(...)
+#define CORRECTED(...) {__VA_ARGS__},
+#include "sim/campaign/claims.def"
+};
+
 enum { PROMISES = sizeof promises / sizeof promises[0] };
 
 const struct campaign_promise *campaign_promise(size_t slot)
@@ -139,6 +145,18 @@ const char *campaign_claim_main_metric(const struct campaign *campaign, const ch
 const char *campaign_claim_sentence(const struct campaign_claim *claim)
 {
     return claim->promise[0] != '\0' ? claim->promise : claim->id;
+}
+
+bool campaign_claim_is_upheld(const struct campaign_claim *claim)
+{
+    return claim->verdict == CAMPAIGN_VERDICT_HELD || claim->verdict == CAMPAIGN_VERDICT_MATCHES;
+}
+
+const char *campaign_corrections_headline(const struct campaign_claims *claims, char out[SCRIPT_TEXT_MAX])
+{
+    (void)snprintf(out, SCRIPT_TEXT_MAX, "%zu claim%s only in a corrected form", claims->corrected_count,
+                   claims->corrected_count == 1 ? " holds" : "s hold");
+    return out;
 }
 
 size_t campaign_claims_with_bugs(const struct campaign *campaign)
@@ -296,6 +314,16 @@ static void use_driver_results(struct campaign_claim *row, const struct campaign
     }
 }
 
+static const struct campaign_correction *find_correction(const struct campaign_claim *claim)
+{
+    for (size_t slot = 0; slot < sizeof corrections / sizeof corrections[0]; slot++) {
+        if (campaign_claim_is_upheld(claim) && strcmp(corrections[slot].id, claim->id) == 0) {
+            return &corrections[slot];
+        }
+    }
+    return NULL;
+}
+
 void campaign_claims_init(struct campaign_claims *claims, const struct campaign *campaign)
 {
     *claims = (struct campaign_claims){0};
@@ -319,6 +347,8 @@ void campaign_claims_init(struct campaign_claims *claims, const struct campaign 
     }
     for (size_t i = 0; i < claims->count; i++) {
         use_driver_results(&claims->rows[i], campaign);
+        claims->rows[i].correction = find_correction(&claims->rows[i]);
+        claims->corrected_count += claims->rows[i].correction != NULL;
     }
 }
 

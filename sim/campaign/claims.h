@@ -10,6 +10,14 @@
 
 #include <stdio.h>
 
+/* Where etcd's documentation is not true as written. Each text is a clause without a full stop. */
+struct campaign_correction {
+    const char *id;
+    const char *documented; /* In our words. */
+    const char *truth;
+    const char *counterexample;
+};
+
 struct campaign_claim {
     const char *id;
     const char *promise; /* "" when it is none of the documentation's. */
@@ -18,6 +26,7 @@ struct campaign_claim {
     uint64_t runs;
     uint64_t known_runs;
     bool has_bugs; /* A catalogued bug of this version breaks it, whatever the runs showed. */
+    const struct campaign_correction *correction; /* NULL unless it is upheld, and only in a corrected form. */
     const char *difference; /* From etcd; NULL if none was seen. */
     const char *needs;      /* Why it does not apply, with the missing hook; or NULL. */
 };
@@ -25,6 +34,7 @@ struct campaign_claim {
 struct campaign_claims {
     struct campaign_claim *rows; /* The documentation's in its order, then others by name. */
     size_t count;
+    size_t corrected_count;
 };
 
 /* Look at all scenarios of a campaign that is over; the texts remain the scenarios'. */
@@ -39,6 +49,9 @@ bool campaign_claim_is_measured(const struct script_scenario *scenario, const ch
                                 const char *metric);
 /* The metric's values in all scenarios that report it for the claim; free() its `values`. */
 struct campaign_metric campaign_claim_pool(const struct campaign *campaign, const char *claim, const char *metric);
+bool campaign_claim_is_upheld(const struct campaign_claim *claim);
+/* "2 claims hold only in a corrected form" */
+const char *campaign_corrections_headline(const struct campaign_claims *claims, char out[SCRIPT_TEXT_MAX]);
 /* The claim's sentence, or its id if it has none. */
 const char *campaign_claim_sentence(const struct campaign_claim *claim);
 /* How many of the campaign's claims a catalogued bug breaks. */

@@ -9,8 +9,9 @@ guarantees.notes = {
   ["bootstrap.all"] = "a quorum of the initial members is enough to serve; the documentation asks for all of them",
   ["leader.queued"] = "a write is queued only if its member knows that there is no leader; a write forwarded to the "
     .. "dead leader times out after 5 s + 2E with an unknown outcome",
-  ["partition.heal"] = "etcd 3.5 can need many seconds to catch up: its peer connections outlast the cut and wait "
-    .. "for TCP's retransmission timer",
+  ["partition.heal"] = "the time to catch up depends on the length of the cut, which varies in these scenarios: a "
+    .. "connection that outlasts the cut waits for TCP's next retransmission, and one that has timed out is replaced "
+    .. "at once",
 }
 
 ---What explains the pictures of modes.lua, by failure mode. Other systems get no explanation.

@@ -16,7 +16,8 @@ gives 0 '^The leader crashes  .*  8 of 8$' run "$root/scenarios/failures" --clai
     --seeds 1 --param quick=true --html page.html --json report.json
 fits 25
 python3 "$here/claim_reports.py" "$root/sim/campaign/claims.def" 0 page.html report.json || fail "the built-in core's reports"
-has '<p class="answer">.*All held' page.html
+has '<p class="answer">.* held on the built-in core; .*2 claims hold only in a corrected form' page.html
+lacks 'All held' page.html
 has '<title>Faultline: .* held on the built-in core</title>' page.html
 gives 0 'figure  *count  *min' run "$root/scenarios/failures" --claim leader.elected --claims --brief -v --seeds 1
 gives 0 '^  held  a failed leader is replaced' run "$root/scenarios/failures" --claim leader.elected --claims --brief -q --seeds 1

@@ -15,9 +15,15 @@ from pathlib import Path
 def main(definitions: str, scenario_set: str, *reports: str) -> None:
     page, report = (Path(path).read_text(encoding="utf-8") for path in reports)
     claims = {claim["claim"]: claim for claim in json.loads(report)["claims"]}
-    on_page = dict(re.findall(r'<p class="promise">(.*?)</p>.*?<b>(.*?)</b>', html.unescape(page), re.DOTALL))
+    on_page = dict(re.findall(r'<span class="promise">(.*?)</span>.*?<b>(.*?)</b>', html.unescape(page), re.DOTALL))
     rows = re.findall(r'^CLAIM\(([^)]*)\)', Path(definitions).read_text(encoding="utf-8"), re.MULTILINE)
     assert len(rows) == len(claims) > 0
+    corrected = {name: claim["correction"] for name, claim in claims.items() if "correction" in claim}
+    assert set(corrected) == {"leader.queued", "bootstrap.all"}
+    header = html.unescape(page[:page.index("</header>")])
+    assert all(text in header for correction in corrected.values() for text in correction.values())
+    assert page.count('<span class="tag open">corrected</span>') == header.count("1 only if corrected") == len(corrected)
+    assert len(set(re.findall(r'class="documented">[^<]*<a href="https://etcd.io/[^"]*#([^"]+)"', page))) == 5
     for row in rows:
         name, sentence, _, *figures = re.findall(r'"([^"]*)"', row)
         figure = figures[int(scenario_set)]

@@ -71,12 +71,17 @@ function checkPlot() {
 async function useModes() {
   const sections = [...document.querySelectorAll("section.mode")];
   const height = document.documentElement.scrollHeight;
-  check(`the first report has ${height} pixels, expected under 6000`, innerWidth < 1200 || height < 6000);
-  check("what held is folded", ![...document.querySelectorAll(".claim, .scenario")].some((one) => one.checkVisibility()));
+  check(`the first report has ${height} pixels, expected under 7500`, innerWidth < 1200 || height < 7500);
+  check("each claim has a line", [...document.querySelectorAll(".claim .promise")].every((one) => one.checkVisibility()));
+  check("what held is folded", ![...document.querySelectorAll(".claim > div, .scenario")].some((one) => one.checkVisibility()));
+  check("the corrections are on the first screen", document.querySelector(".corrections").getBoundingClientRect().bottom < innerHeight);
   check("there are five sections", sections.length === 5);
   for (const section of sections) {
     const [median, worst] = section.querySelectorAll(".on-wide svg.activity");
     check("the median run is shown", median.checkVisibility() && median.getBoundingClientRect().height > 200);
+    const stated = /Writes stopped for ([\d.]+ s)/.exec(section.querySelector(".answer").textContent)?.[1];
+    const marked = [...median.querySelectorAll("text")].find((text) => text.textContent.includes("stopped")).textContent;
+    check(`the plot says "${marked}", and the text ${stated}`, marked === (stated ? `stopped for ${stated}` : "never stopped"));
     check("the worst run is hidden at first", !worst.checkVisibility());
     section.querySelector(".worst summary").click();
     check("and one click away", worst.checkVisibility());
@@ -113,12 +118,12 @@ async function useRun() {
   const text = (id) => document.getElementById(id).textContent;
   await wait(50);
   check("the scenario's name is text", text("scenario").includes("<i>") && !document.querySelector("h1 i"));
-  const steps = about.story;
+  const steps = timelineRows;
   const numbers = [...document.querySelectorAll("aside .badge")].map((badge) => Number(badge.textContent));
   const drawn = new Set(badges.map((badge) => badge.row.place));
   if (!about.explanation) {
-    check("the page opens on the timeline", steps.every(([time], i) => time === 0 || drawn.has(i + 1)));
-    check("the list has the same numbers", numbers.length === steps.length && numbers.every((n, i) => n === i + 1));
+    check("the page opens on the timeline", steps.every((row) => row.time === 0 || drawn.has(row.place)));
+    check("the list has the same numbers", numbers.length === steps.at(-1).place && numbers.every((n, i) => n === i + 1));
     check("clients' messages are shown", shown.messages.has(MESSAGES.indexOf("client")));
     check("the client whose read was wrong comes before the members",
       laneList.filter((lane) => lane.machine > 0)[0].name === "cli");

@@ -126,7 +126,7 @@ static bool console_fails(char *text)
 
 static bool page_fails(char *text)
 {
-    *strstr(text, "</h1>") = '\0';
+    *strstr(text, "<p class=\"soft\">") = '\0'; /* A sweep's verdict is below its title. */
     const char *headline = strstr(text, "<h1>");
     return strstr(headline, "class=\"bad\"") || strstr(headline, "Incomplete");
 }

@@ -98,7 +98,10 @@ Test(reports, html_is_a_page_and_trusts_no_name, .init = setup, .fini = teardown
     char *text = fixture_report(&fixture, fixture_html);
     cr_assert_not(strstr(text, "<b>one</b>"));
     cr_assert(strstr(text, "&lt;b&gt;one&lt;/b&gt; &amp; breaks"));
-    cr_assert_not(strstr(text, "http"), "a page asks nobody for anything");
+    for (const char *url = text; (url = strstr(url + 1, "http"));) {
+        const char link[] = "<a href=\"";
+        cr_assert_eq(strncmp(url - strlen(link), link, strlen(link)), 0, "a page asks nobody for anything");
+    }
     const char *main = strstr(text, "</main>");
     const char *script = strstr(text, "<script");
     cr_assert(main && script && script > main, "all can be read without a script");

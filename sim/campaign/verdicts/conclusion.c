@@ -32,7 +32,7 @@ static void worsen(enum campaign_verdict *verdict, enum campaign_verdict other)
 static void add_scenario(struct campaign_conclusion *conclusion, const struct campaign_tally *tally)
 {
     enum campaign_verdict verdict = campaign_verdict_of(tally);
-    conclusion->held_count += verdict == CAMPAIGN_VERDICT_HELD && !campaign_is_untested(tally);
+    conclusion->held_count += verdict == CAMPAIGN_VERDICT_HELD && !campaign_qualifying_reason(tally);
     conclusion->failed_count += campaign_verdict_fails(verdict);
     worsen(&conclusion->of_scenarios, verdict);
 

@@ -163,6 +163,15 @@ const struct campaign_verdict_reason *campaign_qualifying_reason(const struct ca
     return reason;
 }
 
+const char *campaign_label_word(const struct campaign_tally *tally)
+{
+    const struct campaign_verdict_reason *qualifying = campaign_qualifying_reason(tally);
+    if (qualifying) {
+        return campaign_reason_row(qualifying->kind)->qualifier;
+    }
+    return campaign_verdict_word(campaign_label_of(tally));
+}
+
 bool campaign_is_untested(const struct campaign_tally *tally)
 {
     return campaign_reasons_find(tally->reasons, CAMPAIGN_REASON_UNTESTED_SUBJECT) != NULL;

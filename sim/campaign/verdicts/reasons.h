@@ -92,6 +92,8 @@ void campaign_reasons_free(struct campaign_reasons *list);
 enum campaign_verdict campaign_label_of(const struct campaign_tally *tally);
 /* The reason whose qualifier replaces the word "held", or NULL. */
 const struct campaign_verdict_reason *campaign_qualifying_reason(const struct campaign_tally *tally);
+/* The word in the scenario's row, in every format: that qualifier, or else the word of its label. */
+const char *campaign_label_word(const struct campaign_tally *tally);
 /* Whether the scenario has held without testing its subject. That fails no campaign, and no report counts it as held. */
 bool campaign_is_untested(const struct campaign_tally *tally);
 /* Iterates over the demands that are met, from `*slot` = 0. There are none if a shortfall decides, since a bound that has

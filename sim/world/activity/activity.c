@@ -29,6 +29,13 @@ void sim_activity_free(struct sim_activity *activity)
     free(activity);
 }
 
+void sim_activity_write_gap(struct sim_world *world, uint64_t from_ns, uint64_t to_ns)
+{
+    world->activity->has_write_gap = true;
+    world->activity->write_gap_from_ns = from_ns;
+    world->activity->write_gap_to_ns = to_ns;
+}
+
 void sim_activity_holder(struct sim_world *world, struct sim_holder_span span)
 {
     struct sim_activity *activity = world->activity;

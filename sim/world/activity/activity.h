@@ -64,6 +64,9 @@ void sim_activity_lease_gone(struct sim_world *world, int64_t lease);
 /* A load that records its latencies starts. A figure over time begins here, even if no request succeeds for a while. */
 void sim_activity_begin_recording(struct sim_world *world);
 
+/* A measurement has found its longest time without an acknowledged write. It may be empty. */
+void sim_activity_write_gap(struct sim_world *world, uint64_t from_ns, uint64_t to_ns);
+
 /* Returns the run so far as JSON, for free(). */
 char *sim_activity_encode(const struct sim_world *world);
 

@@ -203,6 +203,10 @@ char *sim_activity_encode(const struct sim_world *world)
     if (sim_world_can(world, SIM_CAN_NATIVE)) {
         fputs("\"native\":true,", out);
     }
+    if (world->activity->has_write_gap) {
+        fprintf(out, "\"write_gap_ns\":[%" PRIu64 ",%" PRIu64 "],", world->activity->write_gap_from_ns,
+                world->activity->write_gap_to_ns);
+    }
     write_requests(world, out);
     write_members(world, out);
     write_faults(world, out);

@@ -89,6 +89,8 @@ struct sim_activity {
     struct sim_lease_lives leases;
     struct sim_holder_span *holders; /* NULL without a lock check. */
     uint32_t holder_count;
+    bool has_write_gap;
+    uint64_t write_gap_from_ns, write_gap_to_ns;
     bool is_recording;
     uint64_t recording_ns; /* See sim_activity_begin_recording. */
 };

@@ -4,6 +4,7 @@
 
 A shell script takes gnuplot's place; rendering.sh runs the real one."""
 import json
+import math
 import os
 import random
 import re
@@ -34,9 +35,9 @@ def script(name):
     return read(f"out/e_{name}.gp")
 
 
-def blocks(name, columns=slice(2)):
-    """The rows of each block of data that has any."""
-    texts = re.findall(r"<< EOD\n(.*?)EOD", script(name), re.S)
+def blocks(name, columns=slice(2), kinds="cpqf"):
+    """The rows of each block of data that has any. The bands of distributions are of the kind "b"."""
+    texts = re.findall(rf"\$[{kinds}]\d+ << EOD\n(.*?)EOD", script(name), re.S)
     return [[tuple(map(float, row.split()[columns])) for row in text.splitlines() if row] for text in texts if text.strip()]
 
 
@@ -115,6 +116,18 @@ def test_a_band_stays_on_a_logarithmic_axis():
     same(set(blocks("coarse", slice(1, 4))[0]), {(1, 1, 2), (2, 1, 3)})
     has(script("fine"), " every ")
     lacks(script("coarse"), " every ")
+
+
+def test_curves_have_bands():
+    runs = 40
+    sweep({"cdf": "kind = 'cdf', x = 'v'", "line": "x = 'x', y = 'v'"}, grid="x = { 1 }", more=["--seeds", runs], body="record('v', c:seed())")
+    margin = math.sqrt(math.log(2 / 0.05) / (2 * runs))  # Dvoretzky, Kiefer and Wolfowitz
+    band, = blocks("cdf", slice(4), "b")
+    same([x for x, *_ in band], [x for rank in range(1, runs) for x in (rank, rank + 1)])
+    for _, share, low, high in band:
+        assert abs(low - max(share - margin, 0)) < 1e-3 and abs(high - min(share + margin, 1)) < 1e-3, (share, low, high)
+    has(script("cdf"), "$b0 using 1:3:4 with filledcurves")
+    has(script("line"), "$c0 using 1:3:4 with filledcurves")
 
 
 def drawn_lines(name):
