@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Each scenario fails, on the built-in core and on etcd. A comment is a pattern that its diagnosis must have, or must never have;
--- @ stands for the number of the comment's line.
+-- Each scenario fails, on the built-in core and on etcd. A comment is a pattern that its diagnosis must have,
+-- or must never have; @ stands for the number of the comment's line.
 
 scenario "a full database" { cluster = { quota = 1*MiB }, run = function(c)
   c:await_healthy()
