@@ -198,5 +198,6 @@ bool cmd_cluster_files_sort(const struct campaign_plan_options *options, struct 
             return false;
         }
     }
+    others.may_replace_timeouts = *description != NULL || options->param_count > 0;
     return read_evidence(options, &others, command);
 }

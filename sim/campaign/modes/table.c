@@ -466,7 +466,9 @@ static void add_holders(struct campaign_table *table)
     fputs("Lease holders give up after a TTL without a renewal; the safe TTL is the shortest that all kept.",
           out);
     bool is_local = range_of(table, "controllers_local").worst > 0;
-    if (!is_local && range_of(table, "holders_ping").worst == 0) {
+    bool has_safe_ttl =
+        range_of(table, "ttls_all_lost").count > 0 && range_of(table, "ttls_all_lost").worst == 0;
+    if (!is_local && !has_safe_ttl && range_of(table, "holders_ping").worst == 0) {
         fputs(" Without pings, a holder waits for a dead machine for ever, so no TTL is safe; try "
               "load.keepalive.",
               out);

@@ -210,9 +210,13 @@ static const char *add_name(json_t *evidence, const char *const *paths, uint32_t
     return json_string_value(name);
 }
 
-/* No run could have such timeouts. Those of a lone file are checked later, since --param may replace them. */
+/* No run could have such timeouts. A malformed one is diagnosed with the bootstrap. */
 static bool check_timeouts(struct etcd_file *file)
 {
+    if (!etcd_config_check_flags(file, true)) {
+        return true;
+    }
+
     double heartbeat_ms = cluster_timeout_ms(file, true);
     double election_ms = cluster_timeout_ms(file, false);
     uint32_t line = etcd_file_find(file, "election-timeout")->line;
@@ -256,8 +260,8 @@ static bool read_configurations(json_t *evidence, const struct cluster_operator_
         const char *path = paths->configurations[count];
         struct etcd_file *file = files[count] = sim_allocate(sizeof *file);
         names[count] = add_name(evidence, paths->configurations, paths->configuration_count, count);
-        is_read =
-            etcd_config_read_member(file, path) && (paths->configuration_count == 1 || check_timeouts(file));
+        is_read = etcd_config_read_member(file, path) &&
+                  ((paths->configuration_count == 1 && paths->may_replace_timeouts) || check_timeouts(file));
         if (!is_read) {
             (void)snprintf(error, CLUSTER_EVIDENCE_ERROR_MAX, "%.300s:%u: %s", path,
                            file->error_line > 0 ? file->error_line : 1, file->error);

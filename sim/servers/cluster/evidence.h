@@ -14,6 +14,8 @@ struct sim_target;
 
 /* All names are borrowed. */
 struct cluster_operator_files {
+    bool
+        may_replace_timeouts; /* A description or --param may, so a lone configuration's are checked later. */
     const char *configurations[CLUSTER_OPERATOR_FILES_MAX]; /* The first is also that of --server-config. */
     uint32_t configuration_count;
     const char *logs[CLUSTER_OPERATOR_FILES_MAX];

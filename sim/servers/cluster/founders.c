@@ -338,8 +338,8 @@ void cluster_founders_add(struct etcd_founders *founders, struct etcd_file *file
     const char *obstacle =
         file->distribution ? "leaves names and addresses to its distribution" : read_founder(file, founder);
     bool is_plausible =
-        file->distribution || (etcd_config_check_flags(file, founders->has_binary) &&
-                               check_values(file, scratch) && check_advertised(file, scratch));
+        etcd_config_check_flags(file, founders->has_binary) &&
+        (file->distribution || (check_values(file, scratch) && check_advertised(file, scratch)));
     if (!is_plausible || (binary && !etcd_config_try(binary, file))) {
         (void)snprintf(founder->refusal, sizeof founder->refusal, "%.200s:%u: %s.", name,
                        file->error_line > 0 ? file->error_line : 1, file->error);

@@ -98,6 +98,18 @@ gives 2 'late.sh:13: election-timeout: its value is known only' run timeout.lua 
 sed 's/^mkdir.*/. settings/' start.sh >sourcing.sh
 gives 2 'sourcing.sh:8: found ".", whose effect' run timeout.lua --server-config sourcing.sh
 
+test_case "a wrong timeout is named with its line, in any kind of file"
+printf 'cluster:\n  etcd:\n    extraArgs:\n      election-timeout: "5s"\n' >talos.yaml
+gives 1 'talos.yaml:4: election-timeout' run --cluster talos.yaml --seeds 1 --filter 'follower crashes'
+echo 'etcd --heartbeat-interval 1000 --election-timeout 6s' >unit.sh
+gives 1 'unit.sh:1: election-timeout' run --cluster unit.sh --seeds 1 --filter 'follower crashes'
+echo 'etcd --heartbeat-interval 1000 --election-timeout 600' >short.sh
+gives 2 'short.sh:1: etcd would refuse' run --cluster short.sh --seeds 1 --filter 'follower crashes'
+
+test_case "a comment after a backslash ends a unit's command"
+printf '[Service]\nExecStart=/usr/bin/etcd \\ # the first\n  --name=a\n' >comment.service
+gives 2 'comment.service:3: found a flag outside ExecStart' run --cluster comment.service
+
 test_case "a unit's optional file is read in any encoding, and must exist"
 printf '[Service]\nEnvironmentFile=-/nowhere/optional.env\nExecStart=/usr/bin/etcd --name a\n' >optional.service
 gives 2 'optional.service:2: .*create it empty' run --cluster optional.service --seeds 1

@@ -449,6 +449,7 @@ bool etcd_configure_core(const char *path, struct etcd_core_config *out, char er
         describe_error(file, path, error);
     } else if (!etcd_config_check_flags(file, false)) {
         describe_error(file, path, out->refusal);
+        (void)snprintf(out->options, sizeof out->options, "{}"); /* The rest need not fit together. */
     }
 
     etcd_file_release(file);

@@ -11,6 +11,7 @@
 #include "sim/base/text.h"
 #include "sim/servers/server/machine/arguments.h"
 
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -99,12 +100,34 @@ static const char *expand_variable(struct script *script, const char *at, struct
     return end;
 }
 
+/* Scripts write a quota as $((8*1024*1024*1024)). Returns the rest, or NULL if the text is no such product. */
+static const char *expand_product(const char *at, struct sim_text *out)
+{
+    long long product = 1;
+    for (at = sim_after_prefix(at, "$(("); at; at = sim_after_prefix(at, "*")) {
+        char *end = NULL;
+        long long factor = strtoll(at, &end, 10);
+        if (end == at || ckd_mul(&product, product, factor)) {
+            return NULL;
+        }
+        at = end + strspn(end, BLANKS);
+        if (sim_after_prefix(at, "))")) {
+            sim_text_add(out, "%lld", product);
+            return at + strlen("))");
+        }
+    }
+    return NULL;
+}
+
 static void expand(struct script *script, const char *at, struct sim_text *out)
 {
     char quote = '\0';
     while (*at != '\0') {
         bool is_active = quote != '\'';
-        if (is_active && sim_after_prefix(at, "$(")) {
+        const char *after_product = is_active ? expand_product(at, out) : NULL;
+        if (after_product) {
+            at = after_product;
+        } else if (is_active && sim_after_prefix(at, "$(")) {
             add_unknown(script, out, "command", strlen("command"));
             at = skip_brackets(at + 1, ')');
         } else if (is_active && *at == '`' && strchr(at + 1, '`')) {

@@ -97,6 +97,12 @@ static void expand_specifiers(const struct unit *unit, const char *text, char ou
 
 static bool assign(struct unit *unit, uint32_t line, char *text)
 {
+    if (text[0] == '-') {
+        return etcd_file_fail(unit->file, line,
+                              "found a flag outside ExecStart; a backslash must be the last character of the "
+                              "line before");
+    }
+
     char *value = strchr(text, '=');
     if (!value) {
         return etcd_file_fail(unit->file, line, "expected NAME=VALUE, a section or a comment");
