@@ -53,6 +53,7 @@ target_sources(faultline_sim PRIVATE
     evidence.c
     evidence_names.c
     generations.c
+    histories/chains.c
     histories/configs.c
     histories/contents.c
     histories/datum.c
@@ -80,6 +81,7 @@ target_sources(faultline_sim PRIVATE
     histories/unpack.c
     histories/value.c
     histories/witness.c
+    histories/zones.c
     ledger.c
     limits.c
     liveness/catchup.c

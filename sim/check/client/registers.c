@@ -14,6 +14,9 @@
 
 enum { ACCESSES_MAX = 1000000, CONFIRMATIONS = 16 };
 
+/* A run has no --effort to raise, so its last search gets more than that of `check`. */
+#define LAST_EFFORT (4 * CHECK_EFFORT)
+
 struct reply {
     struct check_clients *clients;
     struct seen_cluster *cluster;
@@ -466,7 +469,7 @@ static bool search_once(struct check_clients *clients, enum check_judge checker,
     check_recording_init(&recording);
     fill_recording(clients, checker, &recording);
     struct check_linear_result result =
-        check_linear_within(&recording, is_last ? CHECK_EFFORT : CHECK_EFFORT / 1000);
+        check_linear_within(&recording, is_last ? LAST_EFFORT : LAST_EFFORT / 1000);
     if (result.verdict == CHECK_NOT_LINEARIZABLE) {
         check_registers_report(clients, checker, &recording, result.culprit);
         clients->accesses.at[recording.operations[result.culprit].event].key->plain.is_damaged = true;
@@ -542,7 +545,7 @@ bool check_registers_may_lag(struct check_clients *clients, uint64_t now)
     add_unfinished_writes(clients);
     fill_recording(clients, CHECK_DURABILITY, &recording);
     clients->accesses.count = count;
-    bool lacks_write = check_linear_within(&recording, CHECK_EFFORT).verdict == CHECK_NOT_LINEARIZABLE;
+    bool lacks_write = check_linear_within(&recording, LAST_EFFORT).verdict == CHECK_NOT_LINEARIZABLE;
     check_recording_release(&recording);
     return lacks_write;
 }

@@ -8,10 +8,12 @@
 #include "sim/check/histories/show.h"
 #include "sim/check/histories/unpack.h"
 #include "sim/check/histories/value.h"
+#include "sim/check/histories/witness.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { HELD = 0, VIOLATED = 1, UNREADABLE = 2, NOT_JUDGED = 3 };
 
@@ -111,6 +113,55 @@ static bool has_only_reads(const struct check_recording *recording)
     return true;
 }
 
+static bool is_in_window(const struct check_operation *operation, const struct check_operation *culprit,
+                         uint32_t window)
+{
+    bool is_idle = operation->is_refused && operation->from == CHECK_VALUE_ANY;
+    return operation->key == culprit->key && operation->invoked <= culprit->returned &&
+           operation->returned >= window && operation != culprit && !is_idle;
+}
+
+/* Shows the operations of the window that fails. With many clients that is long, and a witness takes its place. */
+static void show_causes(struct verdict *verdict, const struct check_recording *recording,
+                        const struct check_linear_result *result)
+{
+    enum { WINDOW_OPERATIONS_MAX = 40 };
+    const struct check_operation *culprit = &recording->operations[result->culprit];
+    const struct check_operation *failed = failed_source(recording, culprit);
+    uint32_t *slots = check_resize(NULL, recording->count, sizeof *slots);
+    uint32_t count = 0;
+    bool has_appends = false;
+    for (uint32_t i = 0; i < recording->count; i++) {
+        const struct check_operation *operation = &recording->operations[i];
+        has_appends |= operation->action == CHECK_APPEND;
+        if (is_in_window(operation, culprit, result->window)) {
+            slots[count++] = i;
+        }
+    }
+    if (count > WINDOW_OPERATIONS_MAX && !has_appends) {
+        uint32_t witness_count = 0;
+        uint32_t *witness = check_linear_witness(recording, result->culprit, result->culprit, &witness_count);
+        if (witness_count < count) {
+            count = witness_count;
+            memcpy(slots, witness, count * sizeof *slots);
+        }
+        free(witness);
+    }
+
+    const uint32_t *next = slots;
+    for (uint32_t i = 0; i < recording->count; i++) {
+        const struct check_operation *operation = &recording->operations[i];
+        bool is_cause = next < slots + count && *next == i;
+        next += is_cause;
+        if (operation == failed) {
+            show_operation(verdict, operation, operation->returned);
+        } else if (is_cause && is_in_window(operation, culprit, 0)) {
+            show_operation(verdict, operation, culprit->returned);
+        }
+    }
+    free(slots);
+}
+
 static struct verdict judge_recording(struct check_recording *recording, uint64_t effort)
 {
     struct check_linear_result result = check_linear_within(recording, effort ? effort : CHECK_EFFORT);
@@ -126,17 +177,7 @@ static struct verdict judge_recording(struct check_recording *recording, uint64_
         verdict.why = "no order of these operations explains the last result";
         verdict.is_from_nowhere = is_from_nowhere(recording, culprit);
         verdict.has_other_type = verdict.is_from_nowhere && has_other_type(recording, culprit);
-        const struct check_operation *failed = failed_source(recording, culprit);
-        for (uint32_t i = 0; i < recording->count; i++) {
-            const struct check_operation *operation = &recording->operations[i];
-            bool is_idle = operation->is_refused && operation->from == CHECK_VALUE_ANY;
-            if (operation == failed) {
-                show_operation(&verdict, operation, operation->returned);
-            } else if (operation->key == culprit->key && operation->invoked <= culprit->returned &&
-                       operation->returned >= result.window && operation != culprit && !is_idle) {
-                show_operation(&verdict, operation, culprit->returned);
-            }
-        }
+        show_causes(&verdict, recording, &result);
         show_operation(&verdict, culprit, culprit->returned);
     }
     return verdict;

@@ -3,12 +3,13 @@
 
 #include "sim/check/histories/outcomes.h"
 #include "sim/check/histories/search.h"
+#include "sim/check/histories/zones.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define EFFORT_FIRST (UINT64_C(1) << 18) /* Steps for each key before any gets more. */
+#define EFFORT_FIRST (UINT64_C(1) << 20) /* Steps for each key before any gets more. */
 enum {
     EFFORT_GROWS = 8,
     NO_ACT = INT32_MAX /* At a place in the order where nothing counts. */
@@ -205,12 +206,23 @@ static uint32_t origin_of(const struct sorted *sorted, const struct check_record
 /* One key; `result` is filled when it is not linearizable. */
 static enum check_linear_verdict judge_key(struct check_search *search, const struct sorted *sorted,
                                            const struct check_recording *recording, uint32_t key,
-                                           uint64_t effort, struct check_linear_result *result)
+                                           uint64_t effort, bool uses_zones, struct check_linear_result *result)
 {
     const struct check_act_event *events = sorted->events + sorted->begins[key];
+    uint32_t event_count = sorted->begins[key + 1] - sorted->begins[key];
     uint32_t stop = 0;
-    check_search_load(search, sorted->acts, events, sorted->begins[key + 1] - sorted->begins[key]);
-    enum check_linear_verdict verdict = check_search_run(search, recording->initial, effort, &stop);
+    enum check_linear_verdict verdict = CHECK_NOT_JUDGED;
+    if (uses_zones) {
+        verdict = check_zones_decide(recording, sorted->acts, events, event_count, &stop);
+    }
+    if (verdict == CHECK_LINEARIZABLE) {
+        return verdict;
+    }
+
+    check_search_load(search, sorted->acts, events, event_count);
+    if (verdict == CHECK_NOT_JUDGED) {
+        verdict = check_search_run(search, recording->initial, effort, &stop);
+    }
     if (verdict != CHECK_LINEARIZABLE) {
         result->key = key;
         uint32_t origin = origin_of(sorted, recording, key, events[stop].act);
@@ -242,7 +254,8 @@ static bool is_contradicted(const struct sorted *sorted, const struct check_reco
 }
 
 /* Keys that are hard wait until all others are judged: one of them may tell. */
-struct check_linear_result check_linear_within(struct check_recording *recording, uint64_t effort)
+struct check_linear_result check_linear_by(struct check_recording *recording, uint64_t effort,
+                                           enum check_linear_method method)
 {
     struct check_linear_result result = {.verdict = CHECK_LINEARIZABLE};
     struct sorted sorted = sort_by_key(recording);
@@ -253,13 +266,16 @@ struct check_linear_result check_linear_within(struct check_recording *recording
         left[key] = key;
     }
     check_search_init(&search, &recording->values, recording->is_absent_empty);
-    uint64_t each = effort < EFFORT_FIRST ? effort : EFFORT_FIRST;
-    for (;;) {
+    uint64_t each = EFFORT_FIRST;
+    for (bool is_first = true, is_last = false;; is_first = false) {
         uint32_t kept = 0;
+        bool uses_zones = is_first && method == CHECK_BY_ZONES_FIRST;
         for (uint32_t i = 0; i < left_count && result.verdict != CHECK_NOT_LINEARIZABLE; i++) {
+            uint64_t share = check_search_effort_left(&search, effort);
+            share = each < share ? each : share;
             enum check_linear_verdict verdict =
-                judge_key(&search, &sorted, recording, left[i], each, &result);
-            if (verdict == CHECK_NOT_JUDGED && each <= EFFORT_FIRST &&
+                judge_key(&search, &sorted, recording, left[i], share, uses_zones, &result);
+            if (verdict == CHECK_NOT_JUDGED && is_first &&
                 is_contradicted(&sorted, recording, left[i], &result)) {
                 break;
             }
@@ -273,11 +289,13 @@ struct check_linear_result check_linear_within(struct check_recording *recording
         if (result.verdict == CHECK_NOT_LINEARIZABLE || left_count == 0) {
             break;
         }
-        if (each >= effort / left_count) {
+        uint64_t fair_share = check_search_effort_left(&search, effort) / left_count;
+        if (is_last || fair_share <= each) { /* A round with less would get no further. */
             result.verdict = CHECK_NOT_JUDGED;
             break;
         }
-        each = each * EFFORT_GROWS < effort / left_count ? each * EFFORT_GROWS : effort / left_count;
+        is_last = fair_share < 3 * each * EFFORT_GROWS; /* Too little would remain for a larger round. */
+        each = is_last ? fair_share : each * EFFORT_GROWS;
     }
     if (result.verdict == CHECK_LINEARIZABLE) {
         result = (struct check_linear_result){.verdict = CHECK_LINEARIZABLE};
@@ -286,6 +304,11 @@ struct check_linear_result check_linear_within(struct check_recording *recording
     free(left);
     sorted_release(&sorted);
     return result;
+}
+
+struct check_linear_result check_linear_within(struct check_recording *recording, uint64_t effort)
+{
+    return check_linear_by(recording, effort, CHECK_BY_ZONES_FIRST);
 }
 
 struct check_linear_result check_linear(struct check_recording *recording)

@@ -1,5 +1,5 @@
 /* Is a recorded history linearizable? The general question, for registers without
- * revisions. Keys are judged one by one (locality), each by a search for an order that
+ * revisions. Keys are judged one by one (locality), each by zones.h or by a search for an order that
  * explains all answers. A call takes effect at the latest when it returns, so work
  * and memory follow concurrency and not length. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -72,7 +72,7 @@ void check_recording_init(struct check_recording *recording);
 void check_recording_release(struct check_recording *recording);
 struct check_operation *check_recording_add(struct check_recording *recording);
 
-/* What a search may take beyond what the history's length costs, in steps: the same on
+/* What all searches of one history may take together, beyond what the history's length costs, in steps: the same on
  * every machine. A second is good for about this many. */
 #define CHECK_STEPS_A_SECOND UINT64_C(10000000)
 #define CHECK_EFFORT (10 * CHECK_STEPS_A_SECOND)
@@ -81,5 +81,9 @@ struct check_operation *check_recording_add(struct check_recording *recording);
 struct check_linear_result check_linear(struct check_recording *recording);
 /* The same with another effort. */
 struct check_linear_result check_linear_within(struct check_recording *recording, uint64_t effort);
+/* The methods are independent, so that each can test the other. */
+enum check_linear_method { CHECK_BY_ZONES_FIRST, CHECK_BY_SEARCH };
+struct check_linear_result check_linear_by(struct check_recording *recording, uint64_t effort,
+                                           enum check_linear_method method);
 
 #endif

@@ -9,6 +9,7 @@
 
 enum {
     EVENT_STEPS = 1 << 12,   /* Steps per event that do not count as effort. */
+    DEEP_EVENT_STEPS = 64,   /* The same in the depth-first search. */
     WINDOW_EVENTS = 1 << 7,  /* The size of a window checked in isolation. */
     WINDOW_CONFIGS = 1 << 11 /* The limit on configurations in such a window. */
 };
@@ -446,8 +447,9 @@ static bool call_alone(struct check_search *search)
 }
 
 /* Advances to `to`, or to the event that no configuration passes (now.count is then 0). Returns false if
- * it reached a limit. */
-static bool walk(struct check_search *search, uint32_t to, uint32_t configs_max, uint64_t steps_max)
+ * it reached a limit. Each event that it passes allows `event_steps` more steps. */
+static bool walk(struct check_search *search, uint32_t to, uint32_t configs_max, uint64_t steps_max,
+                 uint64_t event_steps)
 {
     uint64_t steps = search->steps;
     while (search->at < to) {
@@ -457,7 +459,7 @@ static bool walk(struct check_search *search, uint32_t to, uint32_t configs_max,
         const struct check_act_event *event = &search->events[search->at];
         if (!event->is_return) {
             begin_call(search);
-        } else if (search->steps - steps > steps_max ||
+        } else if (search->steps - steps > steps_max + search->at * event_steps ||
                    !end_call(search, search->acts[event->act].slot, configs_max)) {
             return false;
         } else if (search->now.count == 0) {
@@ -579,7 +581,7 @@ static enum check_linear_verdict search_depth_first(struct check_search *search,
 static bool is_impossible(struct check_search *search, uint32_t from, uint32_t stop)
 {
     start(search, from, CHECK_VALUE_ANY);
-    return walk(search, stop + 1, WINDOW_CONFIGS, WINDOW_STEPS) && search->now.count == 0 &&
+    return walk(search, stop + 1, WINDOW_CONFIGS, WINDOW_STEPS, 0) && search->now.count == 0 &&
            search->at == stop;
 }
 
@@ -592,7 +594,7 @@ static bool find_impossible(struct check_search *search, uint64_t effort, uint32
         uint32_t left = search->event_count - from;
         start(search, from, CHECK_VALUE_ANY);
         if (walk(search, from + (left < WINDOW_EVENTS ? left : WINDOW_EVENTS), WINDOW_CONFIGS,
-                 WINDOW_STEPS / 8) &&
+                 WINDOW_STEPS / 8, 0) &&
             search->now.count == 0) {
             *stop = search->at;
             return true;
@@ -621,22 +623,51 @@ uint32_t check_search_narrow(struct check_search *search, uint32_t stop)
     return low;
 }
 
+uint64_t check_search_effort_left(const struct check_search *search, uint64_t effort)
+{
+    return effort > search->effort_spent ? effort - search->effort_spent : 0;
+}
+
+/* Counts as effort the steps since `steps_before`, except for the first `free_steps`. */
+static void spend(struct check_search *search, uint64_t steps_before, uint64_t free_steps)
+{
+    uint64_t steps = search->steps - steps_before;
+    search->effort_spent += steps > free_steps ? steps - free_steps : 0;
+}
+
+/* The breadth-first search has stopped at a limit. The search's effort may grow to `effort_max`. */
+static enum check_linear_verdict continue_narrowly(struct check_search *search, uint64_t effort_max,
+                                                   uint32_t *stop)
+{
+    uint64_t steps = search->steps;
+    uint64_t usual = (uint64_t)search->event_count * DEEP_EVENT_STEPS;
+    uint64_t effort = check_search_effort_left(search, effort_max);
+    enum check_linear_verdict verdict = search_depth_first(search, effort - effort / 3 + usual, stop);
+    if (verdict == CHECK_NOT_JUDGED && find_impossible(search, effort / 3 + 1, stop)) {
+        verdict = CHECK_NOT_LINEARIZABLE;
+    }
+    spend(search, steps, usual);
+    return verdict;
+}
+
 enum check_linear_verdict check_search_run(struct check_search *search, uint32_t initial, uint64_t effort,
                                            uint32_t *stop)
 {
     /* A higher effort allows a wider breadth-first search. */
+    uint64_t broad_effort = effort / 2;
     uint32_t configs_max = 1;
-    while ((uint64_t)configs_max * 64 < effort && configs_max < 1 << 18) {
+    while ((uint64_t)configs_max * 64 < broad_effort && configs_max < 1 << 18) {
         configs_max *= 2;
     }
-    uint64_t usual = (uint64_t)search->event_count * EVENT_STEPS;
-    enum check_linear_verdict verdict = CHECK_LINEARIZABLE;
+    uint64_t effort_max = search->effort_spent + effort;
+    uint64_t steps = search->steps;
     start(search, 0, initial);
-    if (!walk(search, search->event_count, configs_max, usual + effort)) {
-        verdict = search_depth_first(search, effort + (uint64_t)search->event_count * 64, stop);
-        if (verdict == CHECK_NOT_JUDGED && find_impossible(search, effort, stop)) {
-            verdict = CHECK_NOT_LINEARIZABLE;
-        }
+    bool is_complete = walk(search, search->event_count, configs_max, broad_effort, EVENT_STEPS);
+    spend(search, steps, (uint64_t)search->at * EVENT_STEPS);
+
+    enum check_linear_verdict verdict = CHECK_LINEARIZABLE;
+    if (!is_complete) {
+        verdict = continue_narrowly(search, effort_max, stop);
     } else if (search->now.count == 0) {
         verdict = CHECK_NOT_LINEARIZABLE;
         *stop = search->at;

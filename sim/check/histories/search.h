@@ -33,8 +33,9 @@ struct check_act_event {
 
 struct check_search {
     struct check_values *values;
-    bool is_absent_empty; /* An absent key may read as "". */
-    uint64_t steps;       /* Work done over all keys. */
+    bool is_absent_empty;  /* An absent key may read as "". */
+    uint64_t steps;        /* Work done over all keys. */
+    uint64_t effort_spent; /* The part of it beyond the linear cost. */
 
     struct check_act *acts;
     const struct check_act_event *events;
@@ -78,6 +79,8 @@ void check_search_load(struct check_search *search, struct check_act *acts,
  * `*stop` is the event that no configuration passes. */
 enum check_linear_verdict check_search_run(struct check_search *search, uint32_t initial, uint64_t effort,
                                            uint32_t *stop);
+/* What the runs so far have left of `effort`. */
+uint64_t check_search_effort_left(const struct check_search *search, uint64_t effort);
 /* The start of the shortest window that ends at `stop` and is not linearizable from any state. */
 uint32_t check_search_narrow(struct check_search *search, uint32_t stop);
 
