@@ -160,13 +160,20 @@ raft_term check_lineage_term(struct check_lineage *lineage, struct check_tip tip
     if (index > tip.index || index == 0) {
         return 0;
     }
+    struct check_line *newest = find(lineage, tip.term);
+    if (newest && index >= newest->older.first && index <= newest->older.last) {
+        return newest->older.term;
+    }
     raft_term term = tip.term;
-    for (;;) {
-        const struct check_line *line = find(lineage, term);
+    raft_index last = tip.index;
+    for (const struct check_line *line = newest;; line = find(lineage, term)) {
         if (!line) {
             return 0;
         }
         if (index >= line->first) {
+            if (line != newest) {
+                newest->older = (struct check_stretch){term, line->first, last};
+            }
             return term;
         }
         if (!line->is_before_known || line->before >= term) {
@@ -176,6 +183,7 @@ raft_term check_lineage_term(struct check_lineage *lineage, struct check_tip tip
         if (index == line->first - 1) {
             return term;
         }
+        last = line->first - 2 < last ? line->first - 2 : last;
     }
 }
 

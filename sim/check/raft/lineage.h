@@ -27,6 +27,12 @@ struct check_line {
     uint64_t *digests;    /* 0: not seen. */
     uint32_t count;
     uint32_t capacity;
+    /* The last older term found below this one, and the indexes that have it. A member that restarts asks for each of
+     * them in turn. */
+    struct check_stretch {
+        raft_term term;
+        raft_index first, last;
+    } older;
 };
 
 struct check_lineage {

@@ -165,6 +165,9 @@ static void granted(const struct check *check, uint64_t now, struct check_lease 
 static void require_no_keys(struct check *check, uint64_t now, struct check_member *member, int64_t id)
 {
     const struct check_store *store = &member->cluster->store;
+    if (!check_store_has_keys_of(store, id)) {
+        return;
+    }
     for (uint32_t slot = 0; slot < store->key_count; slot++) {
         const struct check_key *key = store->keys[slot];
         const struct check_change *version = check_store_version(store, key, store->revision, INT64_MAX);

@@ -44,6 +44,7 @@ void check_store_release(struct check_store *store)
 {
     drop_keys(store);
     check_table_release(&store->table);
+    check_table_release(&store->leased);
     free(store->keys);
     free(store->changes);
     free(store->effects);
@@ -54,6 +55,7 @@ void check_store_reset(struct check_store *store)
 {
     drop_keys(store);
     check_table_reset(&store->table);
+    check_table_reset(&store->leased);
     base_map_init(&store->map, &sim_memory);
     store->kept = 1;
     store->next = 1;
@@ -105,6 +107,30 @@ static struct check_key *make_key(struct check_store *store, struct base_bytes n
     return key;
 }
 
+/* A key gets `version` (step 1), or loses it (step -1). `version` may be NULL. */
+static void count_leased(struct check_store *store, const struct check_change *version, int step)
+{
+    if (!version || version->is_delete || version->lease == 0) {
+        return;
+    }
+    uint64_t lease = (uint64_t)version->lease;
+    uint32_t count = 0;
+    if (check_store_has_keys_of(store, version->lease)) {
+        count = check_table_find(&store->leased, lease);
+        check_table_remove(&store->leased, lease);
+    }
+    assert(count > 0 || step > 0);
+    count += (uint32_t)step;
+    if (count > 0) {
+        check_table_add(&store->leased, lease, count);
+    }
+}
+
+bool check_store_has_keys_of(const struct check_store *store, int64_t lease)
+{
+    return check_table_find(&store->leased, (uint64_t)lease) != CHECK_TABLE_NONE;
+}
+
 void check_store_adopt(struct check_store *store, const struct check_store *parent,
                        const struct check_restored *restored)
 {
@@ -121,6 +147,7 @@ void check_store_adopt(struct check_store *store, const struct check_store *pare
             copy->base.key = copy;
             copy->base.before = 0;
             copy->has_base = true;
+            count_leased(store, version, 1);
         }
     }
     store->revision = revision + restored->bump;
@@ -313,6 +340,8 @@ static void enter(struct check *check, uint64_t now, struct check_member *member
     if (change.lease != 0) {
         check_lease_attached(check, now, member, change.lease, name);
     }
+    count_leased(store, check_store_version(store, change.key, INT64_MAX, 0), -1);
+    count_leased(store, &change, 1);
     change.before = change.key->newest;
     change.key->newest = store->next;
     store->changes[store->next & (store->capacity - 1)] = change;

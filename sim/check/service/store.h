@@ -77,6 +77,7 @@ struct check_store {
     struct check_key **keys;
     uint32_t key_count;
     uint32_t key_capacity;
+    struct check_table leased; /* From a lease to the number of keys that it has now, unless that is 0. */
     /* Hashes of whole stores, the newest ones. */
     struct check_print prints[CHECK_PRINTS];
     uint32_t print_count;
@@ -128,6 +129,7 @@ uint64_t check_store_sequence(const struct check_store *store, int64_t revision)
 bool check_store_claim(struct check_store *store, int64_t revision);
 const struct check_change *check_store_get(const struct check_store *store, uint64_t sequence);
 struct check_key *check_store_key(const struct check_store *store, struct base_bytes name);
+bool check_store_has_keys_of(const struct check_store *store, int64_t lease);
 /* The key's version before (revision, sub): NULL when it did not exist or was
  * deleted. Only for revisions from known_from on. */
 const struct check_change *check_store_version(const struct check_store *store, const struct check_key *key,
