@@ -86,6 +86,8 @@ void campaign_tally_release(struct campaign_tally *tally)
     campaign_series_release_runs(tally);
     campaign_pictures_free(tally->pictures);
     free(tally->held_times.values);
+    base_map_release(&tally->metric_slots);
+    base_map_release(&tally->sometimes_slots);
     free(tally->metrics);
     free(tally->sometimes);
     free(tally->failures);
@@ -93,44 +95,50 @@ void campaign_tally_release(struct campaign_tally *tally)
     *tally = (struct campaign_tally){0};
 }
 
-/* The slot of a metric by its name; metric_count: there is none. */
-static size_t slot_of(const struct campaign_tally *tally, const char *name)
+/* Returns SIZE_MAX for a name that is not there. */
+static size_t slot_of(const struct base_map *slots, const char *name)
 {
-    size_t slot = 0;
-    while (slot < tally->metric_count && strcmp(tally->metrics[slot].name, name) != 0) {
-        slot++;
+    return (size_t)(uintptr_t)base_map_get(slots, base_bytes_of(name)) - 1;
+}
+
+/* Gives a name the next slot. Returns a copy of it, which must outlive `slots`. */
+static char *add_name(struct base_map *slots, const char *name)
+{
+    if (slots->count == 0) {
+        base_map_init(slots, &sim_memory);
     }
-    return slot;
+    char *copy = sim_copy_text(name);
+    base_map_insert(slots, base_bytes_of(copy), (void *)(uintptr_t)(slots->count + 1));
+    return copy;
 }
 
 const struct campaign_metric *campaign_tally_metric(const struct campaign_tally *tally, const char *name)
 {
-    size_t slot = slot_of(tally, name);
+    size_t slot = slot_of(&tally->metric_slots, name);
     return slot < tally->metric_count ? &tally->metrics[slot] : NULL;
 }
 
 static struct campaign_metric *metric_named(struct campaign_tally *tally, const char *name)
 {
-    size_t slot = slot_of(tally, name);
+    size_t slot = slot_of(&tally->metric_slots, name);
     if (slot < tally->metric_count) {
         return &tally->metrics[slot];
     }
     tally->metrics = campaign_grow(tally->metrics, tally->metric_count, sizeof tally->metrics[0]);
     struct campaign_metric *metric = &tally->metrics[tally->metric_count++];
-    *metric = (struct campaign_metric){.name = sim_copy_text(name)};
+    *metric = (struct campaign_metric){.name = add_name(&tally->metric_slots, name)};
     return metric;
 }
 
 static struct campaign_sometimes *sometimes_named(struct campaign_tally *tally, const char *name)
 {
-    for (size_t i = 0; i < tally->sometimes_count; i++) {
-        if (strcmp(tally->sometimes[i].name, name) == 0) {
-            return &tally->sometimes[i];
-        }
+    size_t slot = slot_of(&tally->sometimes_slots, name);
+    if (slot < tally->sometimes_count) {
+        return &tally->sometimes[slot];
     }
     tally->sometimes = campaign_grow(tally->sometimes, tally->sometimes_count, sizeof tally->sometimes[0]);
     struct campaign_sometimes *sometimes = &tally->sometimes[tally->sometimes_count++];
-    *sometimes = (struct campaign_sometimes){.name = sim_copy_text(name)};
+    *sometimes = (struct campaign_sometimes){.name = add_name(&tally->sometimes_slots, name)};
     return sometimes;
 }
 

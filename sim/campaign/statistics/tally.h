@@ -3,6 +3,7 @@
 #ifndef SIM_CAMPAIGN_STATISTICS_TALLY_H
 #define SIM_CAMPAIGN_STATISTICS_TALLY_H
 
+#include "core/base/map.h"
 #include "sim/campaign/plan.h"
 #include "sim/campaign/result.h"
 
@@ -190,6 +191,7 @@ struct campaign_tally {
     size_t metric_count;
     struct campaign_sometimes *sometimes;
     size_t sometimes_count;
+    struct base_map metric_slots, sometimes_slots; /* From a name to 1 + its slot. */
     struct campaign_failure *failures; /* The first ones by seed, and the first of each signature. */
     size_t failure_count;
     uint64_t *failed_seeds; /* Of all that is not held, the first CAMPAIGN_SEEDS_MAX. */

@@ -2,22 +2,60 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/workers/stop.h"
 
+#include <errno.h>
 #include <signal.h>
 #include <stddef.h>
 #include <sys/prctl.h>
+#include <time.h>
 #include <unistd.h>
 
 static volatile sig_atomic_t came;
+
+/* Ends the process that has caught the signal, if it is still there after the grace period. A child has no such timer. */
+static struct {
+    timer_t timer;
+    pid_t owner;
+    struct itimerspec grace;
+} deadline;
 
 /* A terminal signals the whole process group. Workers inherit this handler, so they run until the parent
  * ends them. */
 static void on_signal(int number)
 {
+    int error = errno;
+    if (came == 0 && deadline.owner == getpid()) {
+        (void)timer_settime(deadline.timer, 0, &deadline.grace, NULL);
+    }
     came = number;
+    errno = error;
+}
+
+/* A message could block, as the process itself may have, so the exit status alone tells of the signal. */
+static void on_deadline(int number)
+{
+    (void)number;
+    (void)signal(came, SIG_DFL);
+    (void)raise(came);
+    _exit(128 + came);
+}
+
+void campaign_stop_set_grace(uint32_t grace_ms)
+{
+    deadline.grace.it_value =
+        (struct timespec){.tv_sec = grace_ms / 1000, .tv_nsec = grace_ms % 1000 * 1000000L};
+    if (deadline.owner == getpid()) {
+        return;
+    }
+    struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGRTMAX};
+    (void)sigaction(SIGRTMAX, &(struct sigaction){.sa_handler = on_deadline}, NULL);
+    if (timer_create(CLOCK_MONOTONIC, &event, &deadline.timer) == 0) {
+        deadline.owner = getpid();
+    }
 }
 
 void campaign_stop_catch(void)
 {
+    campaign_stop_set_grace(CAMPAIGN_STOP_GRACE_MS);
     struct sigaction action = {.sa_handler = on_signal, .sa_flags = SA_RESTART};
     struct sigaction ignore = {.sa_handler = SIG_IGN};
     struct sigaction before;
