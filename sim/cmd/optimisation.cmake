@@ -10,7 +10,8 @@ set(hot "^core/")
 string(JOIN "|" warm "^sim/(base|check(/liveness|/observe|/raft|/service)?)/[^/]*$"
     "^sim/world(/client|/disk|/ending|/faults|/guest|/memory|/network|/target|/trace)?/[^/]*$"
     "^sim/(cmd/bench|world/guest/(effects|library|storage))/"
-    "^sim/script/(bindings/point|run/life|run/tasks|state).c")
+    "^sim/script/(bindings/point|heap|run/life|run/polled|run/tasks|state).c"
+    "^sim/script/(diagnostics/source|syntax/parser|syntax/tree).c")
 # Files of those folders that have no samples in the profiles.
 string(JOIN "|" seldom
     "^sim/base/(affinity|budget|child_wait|console|csv|duration|error_line|file_|nearest|read_file|spelling|used_files)"

@@ -34,6 +34,7 @@ struct handle_object {
     bool is_cancelled;
     bool is_watched; /* A wait or a condition may depend on its end, and must then be evaluated again. */
     struct script_false_result *false_result; /* Or NULL. */
+    struct script_signal end;
 };
 
 enum handle_field {
@@ -82,6 +83,7 @@ void script_handle_finish(struct script_run *run, struct script_task *task, bool
     luaL_unref(run->state->lua, LUA_REGISTRYINDEX, task->handle);
     task->handle = 0;
     run->has_changed |= is_cancelled || handle->is_watched;
+    script_signal_raise(run, &handle->end);
 }
 
 void script_handle_note_false(struct script_run *run, const struct script_task *task)
@@ -187,6 +189,7 @@ static int call_await(lua_State *lua)
     script_results_used(lua);
     handle->is_watched = true;
     wait->is_true = is_done;
+    wait->signal = &handle->end;
     wait->object = handle;
     return script_wait(lua, wait, UINT64_MAX, end_await);
 }

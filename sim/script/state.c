@@ -11,12 +11,15 @@
 #include "sim/script/diagnostics/expect_values.h"
 #include "sim/script/diagnostics/hint.h"
 #include "sim/script/diagnostics/instrument.h"
+#include "sim/script/heap.h"
 #include "sim/script/internal_error.h"
+#include "sim/script/module_cache.h"
 #include "sim/script/params.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/strict/spies.h"
 #include "sim/script/syntax/tree.h"
 #include "sim/script/text.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <signal.h>
@@ -45,16 +48,11 @@ static void *lua_memory(void *context, void *block, size_t size_old, size_t size
 {
     struct script_state *state = context;
     size_t size_before = block ? size_old : 0;
-    if (size_new == 0) {
-        free(block);
-        state->memory_bytes -= size_before;
-        return NULL;
-    }
     if (size_new > size_before && state->memory_bytes - size_before + size_new > SCRIPT_MEMORY_MAX) {
         return NULL;
     }
-    void *moved = realloc(block, size_new);
-    if (moved) {
+    void *moved = script_heap_resize(state->heap, block, size_before, size_new);
+    if (moved || size_new == 0) {
         charge(state, size_new > size_before ? size_new - size_before : 0);
         state->memory_bytes = state->memory_bytes - size_before + size_new;
     }
@@ -192,16 +190,50 @@ static int open_all(lua_State *lua)
     return 0;
 }
 
-struct script_state *script_state_new(struct script_sources *sources, const struct script_param *params,
-                                      uint32_t param_count, uint64_t seed)
+static struct script_recipe recipe_of(struct script_sources *sources)
 {
-    struct script_state *state = base_zalloc(&sim_memory, sizeof *state);
-    state->sources = sources;
-    state->params = params;
-    state->param_count = param_count;
-    state->memory_collect_bytes = (size_t)8 * 1024 * 1024;
-    interruption = NULL;
-    sim_random_init(&state->random, seed, 0, 0, SIM_FOR_SCRIPT);
+    static uint64_t last_serial;
+    if (sources->serial == 0) {
+        sources->serial = ++last_serial;
+    }
+    struct script_recipe recipe = {.serial = sources->serial,
+                                   .target = sources->target,
+                                   .faults = sources->target ? sources->target->choices.faults : NULL};
+    for (uint32_t i = 0; i < sources->count; i++) {
+        recipe.code_size += sources->items[i].code.size;
+    }
+    return recipe;
+}
+
+/* Puts the chunk of each compiled source into the registry, for script_source_load. */
+static int preload(lua_State *lua)
+{
+    struct script_sources *sources = script_state_of(lua)->sources;
+    for (struct script_source *source = sources->items; source < sources->items + sources->count; source++) {
+        if (source->code.size > 0) {
+            script_source_load(lua, source);
+            lua_rawsetp(lua, LUA_REGISTRYINDEX, source);
+        }
+    }
+    return 0;
+}
+
+/* Builds the sandbox, which depends on no parameter or seed. The state lies in its own heap, and is saved with it. */
+static struct script_state *build_state(struct script_sources *sources, struct script_recipe recipe)
+{
+    enum { SANDBOX_BYTES = 4 << 20, BYTES_PER_CODE_BYTE = 32 };
+    struct script_heap *heap = NULL;
+    if (SCRIPT_USES_HEAPS) {
+        heap = script_heap_new(SANDBOX_BYTES + BYTES_PER_CODE_BYTE * recipe.code_size);
+    }
+    struct script_state *state = script_heap_resize(heap, NULL, 0, sizeof *state);
+    if (!state) {
+        abort();
+    }
+    *state = (struct script_state){.sources = sources,
+                                   .memory_collect_bytes = (size_t)8 * 1024 * 1024,
+                                   .heap = heap,
+                                   .recipe = recipe};
     state->lua = lua_newstate(lua_memory, state);
     if (!state->lua) {
         abort();
@@ -214,22 +246,103 @@ struct script_state *script_state_new(struct script_sources *sources, const stru
         (void)fprintf(stderr, "%s\n", lua_tostring(state->lua, -1)); /* A bug of ours. */
         abort();
     }
+    assert(state->drawn_count == 0);
+    assert(memcmp(&state->random, &(struct sim_random){0}, sizeof state->random) == 0);
+
+    /* What exceeds the limit of memory here is reported when the run loads it. */
+    lua_pushcfunction(state->lua, preload);
+    if (lua_pcall(state->lua, 0, 0, 0) != LUA_OK) {
+        lua_pop(state->lua, 1);
+    }
     lua_sethook(state->lua, on_count, LUA_MASKCOUNT, SCRIPT_HOOK_INSTRUCTIONS);
+    if (heap) {
+        script_heap_save(heap);
+    }
+    return state;
+}
+
+/* The states that were last freed, each restored to how it was built, the oldest first. A worker of `fuzz` alternates
+ * between four files, a driver and the catalogue. */
+enum { SPARES_MAX = 6 };
+static struct script_state *spares[SPARES_MAX];
+static size_t spare_count;
+
+static struct script_state *remove_spare(size_t slot)
+{
+    struct script_state *state = spares[slot];
+    for (spare_count--; slot < spare_count; slot++) {
+        spares[slot] = spares[slot + 1];
+    }
+    return state;
+}
+
+/* Returns NULL if there is none. */
+static struct script_state *take_spare(const struct script_sources *sources)
+{
+    for (size_t slot = 0; slot < spare_count; slot++) {
+        if (spares[slot]->recipe.serial == sources->serial) {
+            return remove_spare(slot);
+        }
+    }
+    return NULL;
+}
+
+static bool is_same_recipe(const struct script_recipe *a, const struct script_recipe *b)
+{
+    return a->target == b->target && a->faults == b->faults && a->code_size == b->code_size;
+}
+
+struct script_state *script_state_new(struct script_sources *sources, const struct script_param *params,
+                                      uint32_t param_count, uint64_t seed)
+{
+    interruption = NULL;
+    const struct script_recipe recipe = recipe_of(sources);
+    struct script_state *state = take_spare(sources);
+    if (state && !is_same_recipe(&state->recipe, &recipe)) {
+        script_heap_free(state->heap);
+        state = NULL;
+    }
+    if (!state) {
+        state = build_state(sources, recipe);
+    }
+
+    state->params = params;
+    state->param_count = param_count;
+    sim_random_init(&state->random, seed, 0, 0, SIM_FOR_SCRIPT);
     script_state_begin_step(state);
     return state;
 }
 
+void script_state_set_finalizer(lua_State *lua, lua_CFunction finalize)
+{
+    lua_pushcfunction(lua, finalize);
+    lua_setfield(lua, -2, "__gc");
+    script_state_of(lua)->has_finalizers = true;
+}
+
 void script_state_free(struct script_state *state)
 {
-    if (state) {
-        lua_close(state->lua);
-        for (uint32_t i = 0; i < state->drawn_count; i++) {
-            free((void *)(uintptr_t)state->drawn[i].name);
-            free((void *)(uintptr_t)state->drawn[i].value);
-        }
-        free(state->drawn);
-        base_free(&sim_memory, state, sizeof *state);
+    if (!state) {
+        return;
     }
+    if (state->has_finalizers || !state->heap) {
+        lua_close(state->lua);
+    }
+    for (uint32_t i = 0; i < state->drawn_count; i++) {
+        free((void *)(uintptr_t)state->drawn[i].name);
+        free((void *)(uintptr_t)state->drawn[i].value);
+    }
+    free(state->drawn);
+
+    if (!state->heap) {
+        free(state);
+        return;
+    }
+    if (spare_count == SPARES_MAX) {
+        script_heap_free(remove_spare(0)->heap);
+    }
+    script_heap_restore(state->heap);
+    spares[spare_count++] = state;
 }
 
 /* --- files --- */
@@ -282,6 +395,13 @@ static size_t head_size(const char *data, size_t size)
     return at;
 }
 
+static void append_code(struct base_buffer *to, const struct base_buffer *from)
+{
+    if (from->size > 0) {
+        memcpy(base_buffer_extend(to, from->size), from->data, from->size);
+    }
+}
+
 static struct script_source *add_source(struct script_sources *sources, const char *path, const char *module,
                                         struct base_buffer take_text)
 {
@@ -292,7 +412,15 @@ static struct script_source *add_source(struct script_sources *sources, const ch
     shorten(path, source->short_path);
     base_buffer_init(&source->code, &sim_memory);
     const struct base_bytes text = base_buffer_view(&source->text);
-    source->tree = script_tree_new(text, head_size((const char *)text.data, text.size));
+    size_t from = head_size((const char *)text.data, text.size);
+    if (module) {
+        source->cached = script_module_cache_enter(path, take_text, from);
+        source->text = source->cached->text;
+        source->tree = source->cached->tree;
+        append_code(&source->code, &source->cached->code);
+    } else {
+        source->tree = script_tree_new(text, from);
+    }
     return source;
 }
 
@@ -346,21 +474,27 @@ struct script_source *script_source_add_table(struct script_sources *sources, co
 
 static void release_source(struct script_source *source)
 {
-    base_buffer_release(&source->text);
+    if (!source->cached) {
+        base_buffer_release(&source->text);
+        script_tree_free(source->tree);
+    }
     base_buffer_release(&source->code);
-    script_tree_free(source->tree);
     free(source->path);
     free(source->module);
 }
 
 void script_sources_release(struct script_sources *sources)
 {
+    for (struct script_state *state; (state = take_spare(sources)) != NULL;) {
+        script_heap_free(state->heap);
+    }
     for (uint32_t i = 0; i < sources->count; i++) {
         release_source(&sources->items[i]);
     }
     for (uint32_t i = 0; i < sources->table_count; i++) {
         release_source(&sources->tables[i]);
     }
+    sources->serial = 0;
     sources->count = 0;
     sources->table_count = 0;
 }
@@ -378,10 +512,9 @@ static int write_code(lua_State *lua, const void *data, size_t size, void *conte
 /* What sees the values in demands (sim/script/diagnostics/instrument.h), as a local of the whole file. */
 static const char watcher[] = SCRIPT_WATCHER;
 
-/* Put the function on top of the stack in place of itself, with demands watched: a
- * function inside of one that has the watcher. When that does not compile (a function may
- * have too many variables already), it stays. */
-static void watch_demands(lua_State *lua, const struct script_source *source, size_t from, const char *chunk)
+/* Push the source's chunk with demands watched: a function inside of one that has the watcher. Returns false if that
+ * does not compile (a function may have too many variables already). */
+static bool push_watched(lua_State *lua, const struct script_source *source, size_t from, const char *chunk)
 {
     const struct script_insertions more = {source->place_insertions, source->tree};
     static const char head[] = "local operand__, " SCRIPT_SPY " return function(...) ";
@@ -393,15 +526,15 @@ static void watch_demands(lua_State *lua, const struct script_source *source, si
         source->tree && script_instrument_with(source->tree, from, more.place ? &more : NULL, &watched);
     memcpy(base_buffer_extend(&watched, sizeof tail - 1), tail, sizeof tail - 1);
     if (is_watched) {
-        bool is_good = luaL_loadbufferx(lua, (const char *)watched.data, watched.size, chunk, "t") == LUA_OK;
-        if (is_good) {
+        is_watched = luaL_loadbufferx(lua, (const char *)watched.data, watched.size, chunk, "t") == LUA_OK;
+        if (is_watched) {
             lua_call(lua, 0, 1);
-            lua_replace(lua, -2);
         } else {
             lua_pop(lua, 1);
         }
     }
     base_buffer_release(&watched);
+    return is_watched;
 }
 
 /* A function that was compiled apart has its globals and the watcher from here. */
@@ -422,8 +555,24 @@ void script_source_bind(lua_State *lua)
     }
 }
 
+/* Pushes the chunk that `preload` has left, once. A tracer must see its closure being made. */
+static bool take_preloaded(lua_State *lua, const struct script_source *source)
+{
+    if (lua_rawgetp(lua, LUA_REGISTRYINDEX, source) == LUA_TNIL || script_state_of(lua)->tracer) {
+        lua_pop(lua, 1);
+        return false;
+    }
+    lua_pushnil(lua);
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, source);
+    return true;
+}
+
 void script_source_load(lua_State *lua, struct script_source *source)
 {
+    if (take_preloaded(lua, source)) {
+        return;
+    }
+
     const char *chunk = lua_pushfstring(lua, "@%s", source->path);
     bool is_compiled = source->code.size > 0;
     const struct base_buffer *from = is_compiled ? &source->code : &source->text;
@@ -437,12 +586,16 @@ void script_source_load(lua_State *lua, struct script_source *source)
         (void)lua_pushfstring(lua, "%s:1: found UTF-16, expected Lua source in UTF-8", source->short_path);
         (void)lua_error(lua);
     }
-    if (luaL_loadbufferx(lua, data + skipped, from->size - skipped, chunk, is_compiled ? "b" : "t") != LUA_OK) {
+    bool is_watched = !is_compiled && push_watched(lua, source, skipped, chunk);
+    if (!is_watched &&
+        luaL_loadbufferx(lua, data + skipped, from->size - skipped, chunk, is_compiled ? "b" : "t") != LUA_OK) {
         (void)lua_error(lua);
     }
     if (!is_compiled) {
-        watch_demands(lua, source, skipped, chunk);
         (void)lua_dump(lua, write_code, &source->code, 0);
+    }
+    if (source->cached && source->cached->code.size == 0) {
+        append_code(&source->cached->code, &source->code);
     }
     script_source_bind(lua);
     lua_remove(lua, -2);

@@ -32,6 +32,7 @@ struct script_source {
     void (*place_insertions)(const void *tree, void (*insert)(void *, size_t, bool, const char *),
                              void *context);
     bool is_curve; /* A CSV file of published data, which no run reads. */
+    struct script_cached_module *cached; /* NULL, or the owner of `text` and `tree`. */
 };
 
 /* What states of one file share: read and compiled once. */
@@ -41,6 +42,15 @@ struct script_sources {
     struct script_source tables[SCRIPT_SOURCES_MAX]; /* Published figures (CSV). */
     uint32_t table_count;
     const struct sim_target *target; /* NULL: the default. */
+    uint64_t serial;                 /* Unique in the process; 0 until the first state is made. */
+};
+
+/* All that a new state's contents depend on. */
+struct script_recipe {
+    uint64_t serial; /* Of its sources, */
+    const struct sim_target *target;
+    const char *faults; /* that target's --faults, */
+    size_t code_size;   /* and how much of the sources was compiled. */
 };
 
 /* A place in a script. */
@@ -75,12 +85,17 @@ struct script_state {
     size_t doom_place_size; /* Of the file and line with which doom_text begins. */
     const struct script_tracer *tracer;
     bool has_firm_expectations; /* checks = { expect = true }: they count after the fault of a trial too. */
+    bool has_finalizers;
+    struct script_heap *heap; /* Holds the state itself too; see heap.h. NULL: malloc does. */
+    struct script_recipe recipe;
 };
 
-/* A sandboxed state with all globals. NULL: no memory. */
+/* A sandboxed state with all globals. It may be a freed one of the same sources, restored byte for byte. */
 struct script_state *script_state_new(struct script_sources *sources, const struct script_param *params,
                                       uint32_t param_count, uint64_t seed);
 void script_state_free(struct script_state *state);
+/* Sets __gc of the metatable on top of the stack. Only this makes script_state_free call finalizers. */
+void script_state_set_finalizer(lua_State *lua, lua_CFunction finalize);
 struct script_state *script_state_of(lua_State *lua);
 struct script_tracer {
     lua_Hook on_event; /* For lines, calls and returns. */

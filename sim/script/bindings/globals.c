@@ -115,6 +115,30 @@ void script_metric_add(struct script_run *run, const char *name, double value)
         (struct script_metric){.name = sim_copy_text(name), .value = value, .time_ns = sim_world_now(run->world)};
 }
 
+/* Numbers the names that one function has been given in this run, from 0. The name is argument 1. */
+static uint32_t number_name(lua_State *lua, const char *call)
+{
+    enum { NAMES_MAX = 10000 };
+    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, call);
+    (void)lua_pushstring(lua, lua_tostring(lua, 1));
+    lua_pushvalue(lua, -1);
+    if (lua_rawget(lua, -3) == LUA_TNIL) {
+        lua_Integer count = (lua_Integer)lua_rawlen(lua, -3);
+        if (count == NAMES_MAX) {
+            script_error(lua, "%s: found more than %d different names, the last \"%.100s\"; use a name for many values",
+                         call, NAMES_MAX, lua_tostring(lua, 1));
+        }
+        lua_pushboolean(lua, true);
+        lua_rawseti(lua, -4, count + 1);
+        lua_pop(lua, 1);
+        lua_pushinteger(lua, count);
+    }
+    uint32_t number = (uint32_t)lua_tointeger(lua, -1);
+    lua_rawset(lua, -3);
+    lua_pop(lua, 1);
+    return number;
+}
+
 static int call_record(lua_State *lua)
 {
     static const char call[] = "record(name, number)";
@@ -127,6 +151,7 @@ static int call_record(lua_State *lua)
     if (number - number != 0) {
         script_argument_error(lua, 2, call, "a finite number");
     }
+    (void)number_name(lua, call);
     if (lua_istable(lua, 3)) { /* Anything else may be a further result of the call that gave the number. */
         script_metric_declare(lua, run, 3, name);
     }
@@ -146,12 +171,11 @@ static int call_sometimes(lua_State *lua)
     script_check_condition(lua, 2, "sometimes(name, cond)");
     bool is_true = lua_toboolean(lua, 2) != 0;
     script_doubt_condition(lua, 2, "sometimes");
-    for (uint32_t i = 0; i < run->sometimes_count; i++) {
-        if (strcmp(run->sometimes[i].name, name) == 0) {
-            run->sometimes[i].was_true = run->sometimes[i].was_true || is_true;
-            run->sometimes[i].time_ns = is_true ? run->sometimes[i].time_ns : sim_world_now(run->world);
-            return 0;
-        }
+    uint32_t slot = number_name(lua, "sometimes(name, cond)");
+    if (slot < run->sometimes_count) {
+        run->sometimes[slot].was_true |= is_true;
+        run->sometimes[slot].time_ns = is_true ? run->sometimes[slot].time_ns : sim_world_now(run->world);
+        return 0;
     }
     if (run->sometimes_count == run->sometimes_capacity) {
         uint32_t capacity = run->sometimes_capacity == 0 ? 8 : run->sometimes_capacity * 2;

@@ -29,6 +29,7 @@ struct watch {
     bool is_over;
     enum base_status status; /* Why it is over. */
     uint32_t logged_wait; /* The last call of watch:next, for the diagnosis. */
+    struct script_signal signal; /* For an event, or its end. */
 };
 
 struct watch_object {
@@ -51,6 +52,7 @@ static void on_batch(void *context, const struct wire_watch *batch)
     watch->is_over = batch->compact_revision != 0;
     watch->status = batch->status;
     watch->run->has_changed = true;
+    script_signal_raise(watch->run, &watch->signal);
     if (batch->event_count == 0) {
         return;
     }
@@ -253,6 +255,7 @@ static int wait_next(lua_State *lua, struct watch *watch, uint64_t deadline_ns)
 {
     struct script_wait *wait = script_wait_begin(lua, "watch:next");
     wait->is_true = has_event;
+    wait->signal = &watch->signal;
     wait->object = watch;
     wait->number = deadline_ns;
     return script_wait(lua, wait, deadline_ns, end_next);
@@ -280,6 +283,7 @@ static int call_cancel(lua_State *lua)
         watch->is_over = true;
         watch->status = BASE_CANCELED;
         run->has_changed = true;
+        script_signal_raise(run, &watch->signal);
         sim_client_watch_cancel(run->world, watch->client, watch->number);
     }
     return 0;

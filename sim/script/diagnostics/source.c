@@ -120,15 +120,15 @@ static struct base_bytes scan_quoted(struct script_scanner *scanner)
 
 static size_t mark_size(const struct script_scanner *scanner)
 {
-    static const char *const marks[] = {"...", "..", "==", "~=", "<=", ">=", "//", "::", "<<", ">>"};
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
-        size_t size = strlen(marks[i]);
-        if (scanner->text.size - scanner->at >= size &&
-            memcmp(scanner->text.data + scanner->at, marks[i], size) == 0) {
-            return size;
-        }
+    uint8_t first = peek(scanner, 0);
+    uint8_t second = peek(scanner, 1);
+    if (first == '.' && second == '.') {
+        return peek(scanner, 2) == '.' ? 3 : 2;
     }
-    return 1;
+    bool is_shift_or_order = (first == '<' || first == '>') && (second == first || second == '=');
+    bool is_equality = (first == '=' || first == '~') && second == '=';
+    bool is_doubled = (first == '/' || first == ':') && second == first;
+    return is_shift_or_order || is_equality || is_doubled ? 2 : 1;
 }
 
 struct script_token script_scan(struct script_scanner *scanner)
@@ -167,6 +167,10 @@ struct script_token script_scan(struct script_scanner *scanner)
 
 bool script_token_is(const struct script_token *token, const char *text)
 {
+    /* Most tests fail at the first byte, which is quicker to compare. */
+    if (token->text.size > 0 && token->text.data[0] != (uint8_t)text[0]) {
+        return false;
+    }
     return token->kind != SCRIPT_TOKEN_STRING && base_bytes_equal(token->text, base_bytes_of(text));
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/base/arena.h"
 #include "sim/script/run/planted_run.h"
+#include "sim/script/run/polled.h"
 #include "sim/script/state.h"
 #include "sim/world/target/hooks.h"
 #include "sim/world/point.h"
@@ -25,6 +26,8 @@ struct script_wait {
     uint64_t timer; /* 0: none. */
     /* Asked after changes in the world; NULL: only an answer or the deadline. */
     bool (*is_true)(struct script_run *run, struct script_wait *wait);
+    struct script_signal *signal; /* NULL, or raised whenever `is_true` may change; see polled.h. */
+    struct script_wait *next_for_signal;
     const void *object;          /* What `is_true` looks at. */
     uint64_t number;             /* Likewise. */
     uint64_t members;            /* Likewise, bits by number; 0: all that live. */
@@ -43,8 +46,10 @@ struct script_wait {
 /* A coroutine of the scenario: run, what it spawned, calls made by async. */
 struct script_task {
     struct script_task *next;       /* All, by age. */
+    struct script_task **link;      /* The pointer to it in that list. */
     struct script_task *next_ready; /* Those that can go on, in the order they came to. */
     bool is_ready;
+    bool is_polled;
     lua_State *thread;
     int reference;             /* Keeps the thread. */
     uint64_t number;           /* From 1, in the order they were spawned. */
@@ -82,6 +87,7 @@ struct script_run {
     struct script_task *ready, **ready_end;
     struct script_task *current;
     struct script_task *free_tasks;
+    struct script_polled polled;
     uint64_t spawned;
     struct script_place start;                       /* Of the scenario. */
     bool has_changed;                                /* Something that waits look at, beside the world. */

@@ -89,6 +89,7 @@ struct script_task *script_run_spawn(lua_State *lua, struct script_run *run, int
                                  .place = run->start};
     task->wait.task = task;
     (void)script_where(lua, &task->place, NULL);
+    task->link = run->tasks_end;
     *run->tasks_end = task;
     run->tasks_end = &task->next;
     make_ready(run, task);
@@ -98,13 +99,12 @@ struct script_task *script_run_spawn(lua_State *lua, struct script_run *run, int
 
 static void unlink_task(struct script_run *run, const struct script_task *task)
 {
-    struct script_task **at = &run->tasks;
-    while (*at != task) {
-        at = &(*at)->next;
-    }
-    *at = task->next;
-    if (run->tasks_end == &task->next) {
-        run->tasks_end = at;
+    assert(*task->link == task);
+    *task->link = task->next;
+    if (task->next) {
+        task->next->link = task->link;
+    } else {
+        run->tasks_end = task->link;
     }
 }
 
@@ -167,11 +167,14 @@ static void follow_end_of(struct script_run *run, uint64_t number)
         return;
     }
 
+    if (!run->has_returned) {
+        return;
+    }
     const struct script_task *task = run->tasks;
     while (task && task->is_background) {
         task = task->next;
     }
-    if (!task && run->has_returned) {
+    if (!task) {
         cancel_background(run);
     }
 }
@@ -218,6 +221,7 @@ void script_wait_wake(struct script_run *run, struct script_wait *wait)
 {
     assert(wait->is_waiting);
     wait->is_waiting = false;
+    script_polled_remove(wait);
     forget_timer(run, wait);
     make_ready(run, wait->task);
 }
@@ -239,6 +243,9 @@ int script_wait(lua_State *lua, struct script_wait *wait, uint64_t deadline_ns, 
         return then(lua, LUA_OK, (lua_KContext)wait);
     }
     wait->is_waiting = true;
+    if (wait->is_true) {
+        script_polled_add(run, wait);
+    }
     if (deadline_ns != UINT64_MAX) {
         if (deadline_ns <
             sim_world_now(run->world)) { /* An earlier step of the same call has used up the time. */
@@ -570,16 +577,6 @@ static bool resume_task(struct script_run *run, struct script_task *task, struct
     return take_failure(run, stop);
 }
 
-static void look_at_waits(struct script_run *run)
-{
-    for (struct script_task *task = run->tasks; task; task = task->next) {
-        struct script_wait *wait = &task->wait;
-        if (wait->is_waiting && wait->is_true && wait->is_true(run, wait)) {
-            script_wait_wake(run, wait);
-        }
-    }
-}
-
 bool script_tasks_resume(struct script_run *run, struct script_stop *stop)
 {
     do {
@@ -598,7 +595,7 @@ bool script_tasks_resume(struct script_run *run, struct script_stop *stop)
         if (has_changed || run->has_changed) {
             run->has_changed = false;
             script_conditions_look(run);
-            look_at_waits(run);
+            script_polled_wake(run);
         }
         if (run->has_failed && !take_failure(run, stop)) {
             return false;
@@ -636,6 +633,7 @@ void script_tasks_release(struct script_run *run)
     drop_answers(run->tasks);
     drop_answers(run->abandoned);
     drop_answers(run->cancelled);
+    script_polled_release(&run->polled);
 }
 
 bool script_tasks_outlive_run(const struct script_run *run)

@@ -81,9 +81,7 @@ static void advance(struct parser *parser)
 
 static bool is_at(const struct parser *parser, const char *text)
 {
-    /* Most tests fail at the first byte, which is quicker to compare. */
-    const struct script_token *token = &parser->token;
-    return token->text.size > 0 && token->text.data[0] == (uint8_t)text[0] && script_token_is(token, text);
+    return script_token_is(&parser->token, text);
 }
 
 static bool accept(struct parser *parser, const char *text)

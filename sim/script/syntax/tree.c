@@ -201,19 +201,23 @@ const struct script_node *script_node_receiver(const struct script_node *value)
 
 bool script_symbol_is_fixed(const struct script_symbol *symbol)
 {
+    if (symbol->is_global) {
+        return false;
+    }
     for (const struct script_node *use = symbol->uses; use; use = use->next_use) {
         if (script_node_is_assigned(use)) {
             return false;
         }
     }
-    return !symbol->is_global;
+    return true;
 }
 
 /* Returns NULL for a parameter, a loop's variable, and a name that gets a later result of a call. */
 static const struct script_node *fixed_value(const struct script_symbol *symbol)
 {
     const struct script_node *declaration = symbol->uses;
-    if (!script_symbol_is_fixed(symbol) || !is_on_side(declaration, SCRIPT_NODE_LOCAL, 0)) {
+    if (symbol->is_global || !is_on_side(declaration, SCRIPT_NODE_LOCAL, 0) ||
+        !script_symbol_is_fixed(symbol)) {
         return NULL;
     }
     return script_node_child(declaration->parent->next, slot_of(declaration));
@@ -239,13 +243,13 @@ static bool has_assigned_field(const struct script_symbol *symbol, const struct 
 static const struct script_node *field_value(const struct script_node *index)
 {
     const struct script_node *key = script_node_key(index, SCRIPT_NODE_INDEX);
-    if (!key || index->first->kind != SCRIPT_NODE_NAME || has_assigned_field(index->first->symbol, key)) {
+    if (!key || index->first->kind != SCRIPT_NODE_NAME) {
         return NULL;
     }
 
     const struct script_node *table = fixed_value(index->first->symbol);
     const struct script_node *value = NULL;
-    if (script_node_has_kind(table, SCRIPT_NODE_TABLE)) {
+    if (script_node_has_kind(table, SCRIPT_NODE_TABLE) && !has_assigned_field(index->first->symbol, key)) {
         for (const struct script_node *pair = table->first; pair; pair = pair->next) {
             bool is_named = pair->kind == SCRIPT_NODE_PAIR && pair->first->kind == SCRIPT_NODE_KEY;
             if (is_named && base_bytes_equal(pair->first->token, key->token)) {

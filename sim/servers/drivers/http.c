@@ -18,8 +18,7 @@ int driver_http_parser(lua_State *lua)
         lua_toboolean(lua, 1) ? SERVER_HTTP_RESPONSES_TO_HEAD : SERVER_HTTP_RESPONSES;
     server_http_init(lua_newuserdatauv(lua, sizeof(struct server_http_parser), 0), input);
     if (luaL_newmetatable(lua, PARSER_TYPE)) {
-        lua_pushcfunction(lua, release);
-        lua_setfield(lua, -2, "__gc");
+        script_state_set_finalizer(lua, release);
     }
     lua_setmetatable(lua, -2);
     return 1;

@@ -36,6 +36,7 @@ struct load_call {
 
 struct sim_load {
     struct sim_load *next;
+    uint32_t number; /* From 0, in the order of their starts. */
     struct sim_world *world;
     struct sim_load_options options;
     struct sim_random random;
@@ -393,11 +394,8 @@ struct sim_load *sim_load_start(struct sim_world *world, const struct sim_load_o
     if (options->pick == SIM_PICK_ZIPF) {
         zipf_make(load);
     }
-    uint32_t number = 0;
-    for (const struct sim_load *other = world->loads; other; other = other->next) {
-        number++;
-    }
-    sim_random_init(&load->random, world->seed, 0, number, SIM_FOR_LOAD);
+    load->number = world->loads ? world->loads->number + 1 : 0;
+    sim_random_init(&load->random, world->seed, 0, load->number, SIM_FOR_LOAD);
     load->next = world->loads;
     world->loads = load;
     clients_make(load);
