@@ -206,8 +206,21 @@ static void put_faults(const struct writer *writer)
             return;
         }
     }
+    uint32_t dismissed = 0;
+    for (uint32_t i = 0; i < explanation->faults.count; i++) {
+        dismissed += explain_is_dismissed(&explanation->tests[i]);
+    }
+    if (dismissed > 0) {
+        fprintf(writer->out,
+                "The violation needs none of the %" PRIu32 " earliest, which were omitted together.\n",
+                dismissed);
+        markup(writer, "\n");
+    }
     markup(writer, "| Fault | Time | Verdict | Reruns with the same violation |\n|---|---|---|---|\n");
     for (uint32_t i = 0; i < explanation->faults.count; i++) {
+        if (explain_is_dismissed(&explanation->tests[i])) {
+            continue;
+        }
         put_fault(writer, i);
         bool is_masked = explain_is_masked(&explanation->tests[i]);
         masked += is_masked;

@@ -65,7 +65,8 @@ void explain_branches_run(const struct script_file *file, uint32_t number,
     struct script_run_options own = *options;
     own.variation = &branches.variation;
     branches.variation.context = &branches;
-    bool can_fork = branches.target->fork && count > 1 && branches.variation.branch_ns > 0;
+    bool can_fork =
+        campaign_copies_are_possible(branches.target) && count > 1 && branches.variation.branch_ns > 0;
     while (branches.left > 0) {
         struct script_outcome outcome;
         branches.variation.at_branch = can_fork ? at_branch : NULL;

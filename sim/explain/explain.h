@@ -86,6 +86,8 @@ void explain_init(struct explanation *explanation, const struct explain_options 
 void explain_release(struct explanation *explanation);
 /* Is the test undecided because every run without its fault fails in another way? */
 bool explain_is_masked(const struct explain_test *test);
+/* Has the fault no test of its own, because the violation occurs without it and all earlier ones? */
+bool explain_is_dismissed(const struct explain_test *test);
 /* The estimated probability of the violation at a point. */
 double explain_probability(const struct explain_sample *point);
 

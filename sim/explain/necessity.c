@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 /* A fault is needed if it makes the violation FACTOR times as likely. */
-enum { FACTOR = 4, RUNS_MAX = 5120, MASKED_RUNS = 4 };
+enum { FACTOR = 4, RUNS_MAX = 5120, MASKED_RUNS = 4, LEAST_RUNS = 2, DISMISSAL_RUNS = 3 };
 /* Strict, because many faults are tested and each is tested repeatedly. 6 of 6 against 0 of 6 passes. */
 #define SIGNIFICANCE 0.002
 
@@ -36,6 +36,11 @@ bool explain_is_masked(const struct explain_test *test)
            campaign_rate_conclusive_runs(&test->without.rate) == 0;
 }
 
+bool explain_is_dismissed(const struct explain_test *test)
+{
+    return test->verdict == EXPLAIN_NOT_NEEDED && test->without.wanted == 0;
+}
+
 static void run_tests(struct explanation *explanation)
 {
     size_t count = explanation->faults.count;
@@ -47,6 +52,9 @@ static void run_tests(struct explanation *explanation)
     explain_sample_all(explanation, samples, 2 * count);
     for (size_t i = 0; i < count; i++) {
         struct explain_test *test = &explanation->tests[i];
+        if (explain_is_dismissed(test)) {
+            continue;
+        }
         test->verdict = decide(test);
         test->contributes = test->verdict == EXPLAIN_NOT_NEEDED && is_significant(test);
     }
@@ -76,6 +84,11 @@ static bool extend(struct explanation *explanation, bool only_promising)
     return spent > 0;
 }
 
+static bool is_candidate(const struct explain_test *test)
+{
+    return test->verdict == EXPLAIN_NOT_NEEDED && !test->contributes && !explain_is_dismissed(test);
+}
+
 /* Also removes the unneeded faults in [first, end), if the violation survives that. */
 static bool try_sparing(struct explanation *explanation, uint32_t first, uint32_t end,
                         struct explain_sample sample)
@@ -89,7 +102,7 @@ static bool try_sparing(struct explanation *explanation, uint32_t first, uint32_
         explanation->reduced = sample;
     }
     for (uint32_t i = first; sample.rate.failed == 0 && i < end; i++) {
-        tests[i].is_spare = false;
+        tests[i].is_spare = explain_is_dismissed(&tests[i]);
     }
     return sample.rate.failed > 0;
 }
@@ -104,23 +117,33 @@ static void find_spare(struct explanation *explanation)
     for (uint32_t i = 0; i < count; i++) {
         struct explain_test *test = &explanation->tests[i];
         test->is_spare = test->verdict == EXPLAIN_NOT_NEEDED && !test->contributes;
-        if (test->is_spare && (candidates++ == 0 || test->without.time_ns < sample.time_ns)) {
+        if (is_candidate(test) && (candidates++ == 0 || test->without.time_ns < sample.time_ns)) {
             sample = explain_sample_at(test->without.time_ns, EXPLAIN_SPARE, test->without.wanted);
         }
     }
-    for (uint32_t i = 0; candidates == 1 && i < count; i++) {
-        if (explanation->tests[i].is_spare) { /* Its own test was that experiment. */
-            explanation->reduced = explanation->tests[i].without;
+    if (explanation->reduced.rate.failed > 0) { /* The dismissed faults stay out too, and they come first. */
+        sample.time_ns = explanation->reduced.time_ns;
+    } else if (candidates == 1) {
+        for (uint32_t i = 0; i < count; i++) {
+            if (explanation->tests[i].is_spare) { /* Its own test was that experiment. */
+                explanation->reduced = explanation->tests[i].without;
+            }
         }
+        return;
     }
-    if (candidates < 2 || try_sparing(explanation, 0, count, sample)) {
+    if (candidates == 0 || try_sparing(explanation, 0, count, sample)) {
         return;
     }
     for (uint32_t i = 0; i < count && explain_runs_left(explanation, began_us) > 0; i++) {
-        if (explanation->tests[i].verdict == EXPLAIN_NOT_NEEDED && !explanation->tests[i].contributes) {
+        if (is_candidate(&explanation->tests[i])) {
             (void)try_sparing(explanation, i, i + 1, sample);
         }
     }
+}
+
+static bool mostly_fails(const struct explain_sample *sample)
+{
+    return sample->rate.failed > 0 && 2 * sample->rate.failed >= sample->rate.runs;
 }
 
 /* Returns true if at least half of the runs without any fault fail, which leaves no fault worth testing. */
@@ -137,7 +160,53 @@ static bool try_without_any(struct explanation *explanation, uint32_t size)
     struct explain_sample *sample = &explanation->fault_free;
     *sample = explain_sample_at(first_ns + 1, EXPLAIN_ALL, size);
     explain_sample_all(explanation, &sample, 1);
-    return sample->rate.failed > 0 && 2 * sample->rate.failed >= sample->rate.runs;
+    return mostly_fails(sample);
+}
+
+/* Marks all but the `kept` latest faults as spare, and returns the time of the first. */
+static uint64_t spare_all_but_latest(struct explanation *explanation, uint32_t kept)
+{
+    const struct script_faults *faults = &explanation->faults;
+    uint64_t first_ns = UINT64_MAX;
+    for (uint32_t i = 0; i < faults->count; i++) {
+        uint32_t later_count = 0;
+        for (uint32_t j = faults->count; j-- > 0 && later_count < kept;) {
+            later_count += faults->items[j].time_ns > faults->items[i].time_ns;
+        }
+        explanation->tests[i].is_spare = later_count >= kept;
+        if (explanation->tests[i].is_spare && faults->items[i].time_ns < first_ns) {
+            first_ns = faults->items[i].time_ns;
+        }
+    }
+    return first_ns;
+}
+
+/* A long run has more faults than the budget can test one by one. If it mostly fails with only its latest few, the others
+ * are not needed, and get no test of their own. */
+static void dismiss_early_faults(struct explanation *explanation)
+{
+    uint32_t count = explanation->faults.count;
+    for (uint32_t kept = 1; 2 * kept <= count && !explanation->is_stopped; kept *= 2) {
+        uint64_t first_ns = spare_all_but_latest(explanation, kept);
+        if (first_ns == UINT64_MAX || explain_runs_left(explanation, 0) < DISMISSAL_RUNS) {
+            break;
+        }
+        struct explain_sample sample = explain_sample_at(first_ns + 1, EXPLAIN_SPARE, DISMISSAL_RUNS);
+        explain_sample_all(explanation, (struct explain_sample *[]){&sample}, 1);
+        if (!mostly_fails(&sample)) {
+            continue;
+        }
+
+        explanation->reduced = sample;
+        for (struct explain_test *test = explanation->tests; test < explanation->tests + count; test++) {
+            if (test->is_spare) {
+                test->verdict = EXPLAIN_NOT_NEEDED;
+                test->with.wanted = test->without.wanted = 0;
+            }
+        }
+        return;
+    }
+    (void)spare_all_but_latest(explanation, count);
 }
 
 void explain_test_faults(struct explanation *explanation)
@@ -146,7 +215,9 @@ void explain_test_faults(struct explanation *explanation)
     if (count == 0) {
         return;
     }
-    uint32_t size = explain_sample_size(explanation, 4 * count, 2, 20);
+    uint32_t size = explain_sample_size(explanation, 4 * count, LEAST_RUNS, 20);
+    bool is_too_long = explanation->options.runs == 0 &&
+                       explain_runs_left(explanation, 0) < 2 * (uint64_t)LEAST_RUNS * count;
     for (uint32_t i = 0; i < count; i++) {
         /* Just after the fault, so that whatever triggers it still happens. */
         uint64_t time_ns = explanation->faults.items[i].time_ns + 1;
@@ -165,6 +236,8 @@ void explain_test_faults(struct explanation *explanation)
             explanation->tests[i].is_spare = true;
         }
         return;
+    } else if (is_too_long) {
+        dismiss_early_faults(explanation);
     }
 
     for (bool has_more = true; has_more && !explanation->is_stopped;) {

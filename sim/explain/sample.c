@@ -11,6 +11,8 @@
 
 /* Each step aims at its budget, and all together stop at STEPS times that. */
 enum { STEPS = 3, BUDGET_US = 4000000, SERVER_BUDGET_US = 55000000, USUAL_RUNS = 20 };
+/* On the built-in core, a shorter beginning is simulated again, because copying the process saves little. */
+enum { CHECKPOINT_US_MIN = 20000 };
 /* A continuation gets twice the original time plus this, which covers a few waits that time out. */
 #define SLACK_NS UINT64_C(120000000000)
 
@@ -32,6 +34,20 @@ static uint64_t cost_us(const struct explanation *explanation, uint64_t time_ns,
 static uint64_t original_cost_us(const struct explanation *explanation)
 {
     return cost_us(explanation, explanation->outcome->time_ns, explanation->outcome->events);
+}
+
+/* The cost of the beginning that a sample's continuations share on the built-in core, or 0. The budget counts it once
+ * per sample, whatever the number of workers or --no-checkpoints, so that the answer depends on neither. */
+static uint64_t shared_cost_us(const struct explanation *explanation, const struct explain_sample *sample)
+{
+    const struct script_outcome *outcome = explanation->outcome;
+    if (!sim_target_can(script_file_target(explanation->options.unit->file), SIM_CAN_MODEL) ||
+        sample->time_ns > outcome->time_ns) {
+        return 0;
+    }
+    uint64_t permille = sample->time_ns / (outcome->time_ns / 1000 + 1);
+    uint64_t shared_us = original_cost_us(explanation) * permille / 1000;
+    return shared_us >= CHECKPOINT_US_MIN ? shared_us : 0;
 }
 
 static uint64_t runs_left(const struct explanation *explanation, uint64_t steps, uint64_t spent_us)
@@ -160,7 +176,9 @@ static void count_continuation(void *context, void *subject, uint32_t number, st
 
     explanation->runs++;
     explanation->lost += rerun.recurrence == CAMPAIGN_RERUN_LOST;
-    explanation->cost_us += rerun.cost_us > 0 ? rerun.cost_us : original_cost_us(explanation);
+    uint64_t run_us = rerun.cost_us > 0 ? rerun.cost_us : original_cost_us(explanation);
+    uint64_t saved_us = number > 0 ? shared_cost_us(explanation, sample) : 0;
+    explanation->cost_us += run_us > saved_us ? run_us - saved_us : 0;
 }
 
 static bool is_over(void *context)
@@ -190,8 +208,7 @@ void explain_sample_all(struct explanation *explanation, struct explain_sample *
     struct batch batch = {.explanation = explanation, .planned = explanation->runs};
     struct campaign_condition *conditions = sim_allocate((count + 1) * sizeof *conditions);
     size_t total = 0;
-    bool may_share = is_server(explanation) && !explanation->options.avoids_checkpoints;
-    uint32_t group = may_share ? group_size(explanation, samples, count) : 1;
+    uint32_t group = explanation->options.avoids_checkpoints ? 1 : group_size(explanation, samples, count);
     uint64_t affordable = explain_runs_left_in_all(explanation);
     bool is_over_budget = false;
     for (size_t i = 0; i < count; i++) {
@@ -201,12 +218,14 @@ void explain_sample_all(struct explanation *explanation, struct explain_sample *
         if (is_over_budget) {
             break;
         }
+        bool shares =
+            is_server(explanation) ? samples[i]->time_ns > 0 : shared_cost_us(explanation, samples[i]) > 0;
         affordable -= missing;
         batch.planned += missing;
         conditions[total++] = (struct campaign_condition){.subject = samples[i],
                                                           .rate = &samples[i]->rate,
                                                           .wanted = samples[i]->wanted,
-                                                          .group_size = samples[i]->time_ns > 0 ? group : 1};
+                                                          .group_size = shares ? group : 1};
     }
 
     const struct campaign_rate_experiment experiment = {.context = &batch,

@@ -91,6 +91,26 @@ class Explain(unittest.TestCase):
         self.assertEqual([True, False], [fault["spare"] for fault in result["faults"]])
         self.assertIn("substitute", self.text)
 
+    def test_long_run(self):
+        path = self.write('''c:await_leader()
+          local load = c:load { clients = 4, rate = 100 }
+          for i = 1, 40 do c[i % 3 + 1]:clock { jump = 1*ms } sleep(0.5*s) end
+          load:stop()
+          local old = c:await_leader()
+          c:client():put("color", "red")
+          c:isolate(old)
+          c[1]:clock { jump = 1*ms }
+          sleep(1*ms)
+          c[2]:clock { jump = 1*ms }
+          c:client { endpoints = c:await_leader { other_than = old } }:put("color", "blue")
+          expect(c:client { endpoints = old }:get("color", { serializable = true }) == "blue")''')
+        result = self.explain(path, "--jobs", 1)
+        self.assertEqual([number == 41 for number in range(1, 44)], [fault["needed"] for fault in result["faults"]])
+        self.assertIn("1 of the run's 43 faults suffices", self.text)
+        self.assertRegex(self.text, "needs none of the (39|40) earliest")
+        self.assertTrue(result["certain"])
+        self.assertEqual(result, self.explain(path, "--jobs", 2, "--no-checkpoints"))
+
     def test_triggered_and_configured_faults(self):
         path = self.write(
             'at("commit", function() if c[1].alive then c[1]:crash() end end)\n'

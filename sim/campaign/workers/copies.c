@@ -3,11 +3,15 @@
 #include "sim/campaign/workers/copies.h"
 
 #include "sim/base/child_wait.h"
+#include "sim/campaign/workers/stop.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/world/target/target.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 /* In memory that the original shares with its copies. */
 struct mailbox {
@@ -18,10 +22,29 @@ struct mailbox {
 
 static struct mailbox *own_mailbox; /* Set only in a copy. */
 
+/* As a target's `fork`. The built-in core lies wholly in this process's memory. */
+static int fork_core(void)
+{
+    pid_t parent = getpid();
+    pid_t pid = fork();
+    if (pid == 0) {
+        campaign_stop_with_parent(parent);
+        return 0;
+    }
+    while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
+    }
+    return pid > 0 ? 1 : -1;
+}
+
+bool campaign_copies_are_possible(const struct sim_target *target)
+{
+    return target->fork || sim_target_can(target, SIM_CAN_MODEL);
+}
+
 bool campaign_copies_fork(const struct sim_target *target, uint64_t count, size_t result_size,
                           campaign_copy_ended *ended, void *context)
 {
-    if (count == 0 || !target->fork) {
+    if (count == 0 || !campaign_copies_are_possible(target)) {
         return false;
     }
     size_t size = sizeof(struct mailbox) + result_size;
@@ -34,7 +57,7 @@ bool campaign_copies_fork(const struct sim_target *target, uint64_t count, size_
     campaign_watch_end();
     for (; count > 0; count--) {
         mailbox->is_filled = false;
-        side = target->fork();
+        side = target->fork ? target->fork() : fork_core();
         if (side <= 0 || !ended(context, mailbox->is_filled ? mailbox->result : NULL)) {
             break;
         }

@@ -13,6 +13,7 @@ struct sim_target;
  * whether to go on. */
 typedef bool campaign_copy_ended(void *context, const void *result);
 
+bool campaign_copies_are_possible(const struct sim_target *target);
 /* Call between the steps of a run. Makes up to `count` copies, and fewer if the target cannot fork. Returns
  * true in a copy, which must finish its run and call campaign_copy_exit. Time spent waiting for copies does
  * not count against the original's run. */

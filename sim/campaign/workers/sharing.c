@@ -2,6 +2,7 @@
 #include "sim/campaign/workers/sharing.h"
 
 #include "sim/campaign/workers/copies.h"
+#include "sim/world/target/target.h"
 
 static struct {
     uint64_t task;
@@ -41,7 +42,7 @@ uint64_t campaign_sharing_fork(const struct sim_target *target, uint64_t count)
 {
     uint64_t left = campaign_sharing_tasks_left();
     uint64_t tasks = count < left ? count : left;
-    if (!order.has_forked && tasks > 1) {
+    if (target->fork && !order.has_forked && tasks > 1) {
         order.has_forked = true;
         order.is_copy = campaign_copies_fork(target, tasks - 1, 0, copy_ended, NULL);
     }
@@ -51,7 +52,7 @@ uint64_t campaign_sharing_fork(const struct sim_target *target, uint64_t count)
 bool campaign_sharing_delegate(const struct sim_target *target)
 {
     uint64_t task = order.task;
-    if (!order.is_copy && campaign_sharing_tasks_left() > 1) {
+    if (target->fork && !order.is_copy && campaign_sharing_tasks_left() > 1) {
         order.is_copy = campaign_copies_fork(target, 1, 0, copy_ended, NULL);
     }
     return order.task > task;
