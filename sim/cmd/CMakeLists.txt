@@ -4,6 +4,7 @@ target_sources(faultline PRIVATE
     base_build.c
     bench.c
     bench_compare.c
+    bench_growth.c
     bench_scale.c
     bench_description.c
     bench_server.c

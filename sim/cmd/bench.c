@@ -11,6 +11,7 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/cmd/bench_compare.h"
+#include "sim/cmd/bench_growth.h"
 #include "sim/cmd/bench_scale.h"
 #include "sim/cmd/bench_server.h"
 #include "sim/cmd/cmd.h"
@@ -18,6 +19,7 @@
 #include "sim/servers/server/server.h"
 
 #include <fcntl.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -403,6 +405,23 @@ static bool run_advice(const struct printer *printer)
     return is_measured;
 }
 
+static bool run_growth(const struct printer *printer)
+{
+    struct bench_growth_row rows[BENCH_GROWTH_ROWS_MAX];
+    size_t count = cmd_bench_growth(rows);
+    for (const struct bench_growth_row *row = rows; row < rows + count; row++) {
+        char name[64];
+        char unit[128] = "times";
+        (void)snprintf(name, sizeof name, "growth.%s", row->name);
+        if (!printer->is_json) {
+            (void)snprintf(unit, sizeof unit, "times: %.2f s for %u %s, %.2f s for %u", row->small_s, row->size,
+                           row->unit, row->large_s, BENCH_GROWTH_FACTOR * row->size);
+        }
+        print_figure(printer, name, round(10 * row->large_s / row->small_s) / 10, unit, 3, true);
+    }
+    return count > 0;
+}
+
 static const struct bench benches[] = {
     {"raft-idle", "Raft only, 5 idle nodes", run_raft_idle},
     {"raft-load", "Raft only, 5 nodes, 1,000 proposals/s", run_raft_load},
@@ -424,6 +443,7 @@ static const struct bench benches[] = {
      run_history_impossible},
     {"recovery", "recover a log of 100,000 entries of 64 B after a crash", run_recovery},
     {"startup", "program start-up and exit", run_startup},
+    {"growth", "CPU time of each feature for ten times the size, the worst first; runs only when named", run_growth},
     {"description", "run --cluster for 5 members at 500 writes/s; runs only when named", run_description},
     {"advice", "sweep --cluster for those, with a missed objective; runs only when named", run_advice},
     {"server", "3 real etcd members, idle and at 50 writes/s; runs only when named", run_server},
@@ -494,7 +514,7 @@ static int run_named(const struct cmd_line *arguments, const struct printer *pri
     }
     for (int i = 0; arguments->word_count == 0 && i < BENCHES; i++) {
         bool must_be_named = strncmp(benches[i].name, "server", strlen("server")) == 0 || benches[i].run == run_description ||
-                             benches[i].run == run_advice;
+                             benches[i].run == run_advice || benches[i].run == run_growth;
         int own = must_be_named ? CMD_HELD : run_apart(&benches[i], printer);
         status = own == CMD_HELD ? status : own;
     }

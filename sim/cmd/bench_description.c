@@ -3,7 +3,6 @@
 #include "sim/cmd/pack.h"
 
 #include <stdio.h>
-#include <sys/resource.h>
 
 static const char description[] =
     "return {\n"
@@ -23,14 +22,6 @@ static bool write_description(const char *path)
     }
     bool is_written = fputs(description, file) >= 0;
     return fclose(file) == 0 && is_written;
-}
-
-static double children_cpu_s(void)
-{
-    struct rusage usage;
-    (void)getrusage(RUSAGE_CHILDREN, &usage);
-    return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
 /* A missed objective is a result like any other. For the sweep, the objective is one that the cluster misses. */
@@ -54,10 +45,10 @@ bool cmd_bench_description(bool is_sweep, double *cpu_s)
     }
 
     (void)snprintf(path, sizeof path, "%s/cluster.lua", folder);
-    double before_s = children_cpu_s();
+    double before_s = cmd_pack_cpu_s();
     bool has_run = write_description(path) && run_command(path, is_sweep);
     cmd_pack_remove(folder);
 
-    *cpu_s = children_cpu_s() - before_s;
+    *cpu_s = cmd_pack_cpu_s() - before_s;
     return has_run;
 }

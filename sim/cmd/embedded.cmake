@@ -10,6 +10,7 @@ set(embedded_files
     scenarios/servers/download.sh
     scenarios/servers/hashicorp/main.go
     scenarios/swarm/basics.lua
+    sim/cmd/bench/growth.lua
     sim/cmd/checks.lua
     sim/cmd/init/app.lua
     sim/cmd/init/github-job.yml
