@@ -31,6 +31,16 @@ static bool add_version(struct check_chains *chains, struct register_events *sou
     return value != CHECK_VALUE_ANY && !(source->recording->is_absent_empty && value == CHECK_VALUE_EMPTY);
 }
 
+/* The version that a read, a swap or a failed swap names. */
+static uint32_t named_version(const struct register_events *source, const struct check_act *act)
+{
+    uint32_t value = act->action == CHECK_READ ? act->value : act->from;
+    if (source->recording->is_absent_empty && value == CHECK_VALUE_EMPTY && !act->is_refused) {
+        value = CHECK_VALUE_NONE;
+    }
+    return check_table_find(&source->writers, value);
+}
+
 static bool add_versions(struct check_chains *chains, struct register_events *source)
 {
     const struct check_version initial = {.parent = CHECK_NO_VERSION};
@@ -43,19 +53,12 @@ static bool add_versions(struct check_chains *chains, struct register_events *so
                                                   .is_swap = act->action == CHECK_CAS,
                                                   .parent = CHECK_NO_VERSION};
             is_plain = act->action != CHECK_APPEND && add_version(chains, source, act->value, version);
+        } else if (act->action == CHECK_READ && source->writers.count < chains->version_count) {
+            /* Most histories with repeated values show it long before their end. */
+            is_plain = named_version(source, act) != SEVERAL_VERSIONS;
         }
     }
     return is_plain;
-}
-
-/* The version that a read, a swap or a failed swap names. */
-static uint32_t named_version(const struct register_events *source, const struct check_act *act)
-{
-    uint32_t value = act->action == CHECK_READ ? act->value : act->from;
-    if (source->recording->is_absent_empty && value == CHECK_VALUE_EMPTY && !act->is_refused) {
-        value = CHECK_VALUE_NONE;
-    }
-    return check_table_find(&source->writers, value);
 }
 
 static bool add_events(struct check_chains *chains, const struct register_events *source)
