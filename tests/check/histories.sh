@@ -52,7 +52,7 @@ for model in kv cas-register etcd; do
 done
 
 { call write 1 ok 1 && call read nil info 2; } >h.edn
-gives 3 'no read or swap has a known result' check h.edn --model kv
+gives 0 'warning: no read or swap has a known result' check h.edn --model kv
 
 # read_after_writes FIELDS: a get with these fields follows puts of 1 and 2.
 read_after_writes() {

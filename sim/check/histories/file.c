@@ -270,10 +270,7 @@ static const char *why_vacuous(const struct verdict *verdict, const struct check
     if (verdict->operations == 0) {
         return "the history holds no client operation";
     }
-    if (!has_success(recording, revised)) {
-        return "no operation succeeded";
-    }
-    return has_observation(recording, revised) ? NULL : "no read or swap has a known result";
+    return has_success(recording, revised) ? NULL : "no operation succeeded";
 }
 
 static int judge(const struct check_request *request, struct check_import *import)
@@ -290,6 +287,9 @@ static int judge(const struct check_request *request, struct check_import *impor
             verdict.status = NOT_JUDGED;
             verdict.word = "not judged";
             verdict.why = why;
+        } else if (!why && !has_observation(&recording, &revised)) {
+            check_complain(request->paths[0], 0,
+                           "warning: no read or swap has a known result, so the history proves little");
         }
         for (uint32_t i = 0; i < import->text_count; i++) {
             check_doubts_print(request->paths[i], &import->texts[i]);
