@@ -165,6 +165,18 @@ static bool put_stored(sqlite3 *db, const char *query, const char *folder, const
     return is_good;
 }
 
+/* `verify` runs in the folder scripts/, where `require` ends its search. So a module from above the sweep's own folder
+ * gets a copy there. */
+static bool put_outer_modules(sqlite3 *db, const char *to, FILE *sums)
+{
+    static const char query[] =
+        "SELECT replace(module, '.', '/') || '.lua' AS place, text, min(length(file)) FROM script"
+        " WHERE module <> '' AND text IS NOT NULL AND file <> place AND file LIKE '%../%'"
+        " AND rtrim(substr(file, 1, length(file) - length(place)), './') = ''"
+        " AND place NOT IN (SELECT file FROM script) GROUP BY place ORDER BY place";
+    return put_stored(db, query, "scripts", to, sums);
+}
+
 static bool put_scripts(sqlite3 *db, const char *to, FILE *sums)
 {
     static const char scripts[] = "SELECT file, text FROM script WHERE text IS NOT NULL ORDER BY file";
@@ -172,7 +184,7 @@ static bool put_scripts(sqlite3 *db, const char *to, FILE *sums)
                               " AND path NOT IN (SELECT file FROM script) ORDER BY path";
     static const char patches[] = "SELECT path, content FROM used_file WHERE kind = 'patch' ORDER BY path";
     return put_stored(db, scripts, "scripts", to, sums) && put_stored(db, own, "scripts", to, sums) &&
-           put_stored(db, patches, NULL, to, sums);
+           put_outer_modules(db, to, sums) && put_stored(db, patches, NULL, to, sums);
 }
 
 static bool put_readme(const struct report_command *commands, size_t count, const char *made,

@@ -54,7 +54,8 @@
 ---@class faultline.scenario_options
 ---@field claims? string[] `claims = {}`: ids of the claims it tests
 ---@field tags? string[] `tags = {}`: labels for --tag
----@field seeds? integer `seeds = 100`: default number of seeds
+---@field seeds? integer|table<string, integer> `seeds = 100`: default number of seeds, or one for each kind of target: { core = 200, server = 5 }
+---@field grid? table<string, any[]> `grid = {}`: axes, { name = {…}, … }; run(c, p) and cluster(p) receive each combination. A value may be a table with a `name`
 ---@field seeds_per_boot? integer `seeds_per_boot = 1`: with 4, seeds 1 to 4 behave alike until the scenario calls c:end_boot(), so that a server needs to boot only once for them
 ---@field cluster? faultline.cluster_options|fun(p: table): faultline.cluster_options `cluster = {}`: cluster options, or a function that returns them
 ---@field sites? table<string, integer> `sites = nil`: the number of members in each site: { east = 2, west = 1 }
@@ -79,7 +80,6 @@
 
 ---@class faultline.experiment_options
 ---@field source? string `source = nil`: citation of the published result
----@field grid? table<string, any[]> `grid = {}`: axes, { name = {…}, … }; run(c, p) and cluster(p) receive each combination
 ---@field figure? faultline.figure_options|faultline.figure_options[] `figure = nil`: a figure or a list of figures
 
 ---@class faultline.figure_options
@@ -253,12 +253,13 @@
 ---@field endpoints? faultline.any_member|faultline.any_member[] `endpoints = nil`: members to use; nil: all
 
 ---@class faultline.inject_options
----@field on? faultline.any_machine|faultline.any_machine[] `on =`: the victim; for a fault of links, the senders or one side
+---@field on? faultline.any_machine|faultline.any_machine[] `on =`: the victim, or a site's name; for a fault of links, the senders or one side
 ---@field to? faultline.any_machine|faultline.any_machine[] `to =`: the receivers, or the other side. For late and loss, omit `to` or `on` to cover all other machines, clients included
 ---@field latency? faultline.delay `latency =`: for late and storm
 ---@field loss? number `loss =`: for loss and storm: the share of lost packets
 ---@field reorder? number `reorder = nil`: for storm: the share of packets that may overtake
 ---@field factor? number `factor =`: for slow
+---@field amount? number `amount =`: for a fault of a disk, a clock or a timer, and for mtu: how much, as in `faultline help faults`
 ---@field stage? string `stage = nil`: for slow, as in m:slow
 ---@field type? string|string[] `type = nil`: for drop, hold and duplicate on a core: the types of Raft's messages, such as MsgApp
 ---@field where? fun(message: faultline.message): any `where = nil`: for drop, hold and duplicate on a core: a predicate on each message
@@ -270,15 +271,15 @@
 ---@field requested? boolean `requested = false`: the user has named the fault, so the server need not claim to tolerate it
 
 ---@class faultline.nemesis_options
----@field kinds? string[] `kinds = nil`: nil: crash power_off pause partition isolate cut stall disk slow clock; also available: stop, hold, move, member (add, remove or promote). disk_stall and skew mean disk and clock
----@field on? faultline.cluster|faultline.any_machine|table `on = c`: the members and applications to hit; lists may nest, and c stands for all members
+---@field kinds? string[] `kinds = nil`: names as for --faults. nil: crash power_off pause slow stall skew isolate partition cut disk_stall; also available: crash_all blackout stop recreate node_loss delay late lag storm loss mtu reset move disk_bandwidth disk_error sync_error disk_full membership
+---@field on? faultline.cluster|faultline.any_machine|table `on = c`: the members, applications and sites to hit; lists may nest, and c stands for all members
 ---@field every? faultline.delay `every = uniform(1, 10)`: interval between faults
 ---@field during? faultline.duration `during =`: total duration; required
 ---@field heal_after? faultline.delay `heal_after = uniform(0.1, 5)`: duration of each fault
 
 ---@class faultline.regression_options
 ---@field scenario? integer `scenario = 1`: its place in the file
----@field point? table `point = nil`: an experiment's grid point
+---@field point? table `point = nil`: the point of the scenario's grid
 ---@field seeds? integer `seeds = nil`: replaces the scenario's
 ---@field seed? integer `seed = nil`: written by the prompt: the only seed of a plain run; the scenario keeps its name
 ---@field strict? boolean `strict = nil`: replaces the scenario's
@@ -647,9 +648,9 @@
 ---@field [integer] faultline.member
 local cluster = {}
 
----`c:members(role)`: return all members, or those with one of a driver's roles; c[i] and #c also work
+---`c:members(which)`: return the members that have not been removed, or of these the ones with a site's or a driver's role's name. {removed = true} includes the removed ones, as c[i] and #c do
 ---@return faultline.member[]
-function cluster:members(role) end
+function cluster:members(which) end
 
 ---`c:leader()`: return the live, unpaused leader whose term no live member exceeds, or nil
 ---@return faultline.member?
@@ -726,7 +727,7 @@ function cluster:await_converged(options) end
 ---`c:partition({a, b}, {c, d, e})`: drop all traffic between the groups
 function cluster:partition(options, options) end
 
----`c:isolate(m)`: disconnect a machine, or each of a list, from all other members; an application also from the other applications
+---`c:isolate(m)`: disconnect a machine, or each of a list, from all other members; an application also from the other applications. A site's name cuts that site off as a whole
 function cluster:isolate(m) end
 
 ---`c:cut(a, b, {port=})`: drop traffic from a to b; both may be lists. With --server, port limits that to connections with this port at either end
@@ -860,7 +861,7 @@ function cluster:http(method, url, options) end
 ---@return integer
 function cluster:lost() end
 
----`c:inject(kind, {on=, to=, latency=, loss=, reorder=, factor=, stage=, type=, where=, times=})`: inject a fault, and return it; fault:undo() ends it and no other. Return false and a reason if the victim is down or paused already
+---`c:inject(kind, {on=, to=, latency=, loss=, reorder=, factor=, stage=, type=, where=, times=, amount=})`: inject a fault, and return it; fault:undo() ends it and no other. Return false and a reason if the victim is down or paused already
 ---@param options? faultline.inject_options
 ---@return faultline.fault|false, string?
 function cluster:inject(kind, options) end
@@ -1545,7 +1546,7 @@ function begin_step(number) end
 ---@return string[]?
 function compared_systems() end
 
----`offers(name)`: test for a capability: "change" (membership changes), "joint" (joint consensus), "learners" (initial learners), "transfer" (leadership transfer), "bootstrap", "token", "backup", "force" (c:force_new_cluster), "leader", "status" (m.term and m.commit), "discovery", "internals" (timer stalls, stages), "model" (the built-in core), "processes" (--server), "native" (--native), "tls", "auth", "revisions" (etcd's data model), "registers" (get and put), "transactions", "logs", "sets", "queues", "operations" (cli:invoke), "several_leaders", "stable_leader" (PreVote and CheckQuorum), a driver's "delete", "cas", "leases", "replication", "failover", "crash", "power_loss", "clock_jumps" and "file_damage", "etcd" (etcd's timing and Raft extensions)
+---`offers(name)`: test whether the target has a capability: "change": membership changes; "joint": joint membership changes; "learners": learners in the initial cluster; "transfer": leadership transfer; "model": the built-in core's exact behaviour; "bootstrap": scripted bootstrap; "backup": backup and disaster recovery; "discovery": the discovery service; "internals": access to a member's timer, stages and memory; "processes": server processes (--server); "etcd": etcd's throughput, timing and Raft extensions; "revisions": etcd's data model (revisions, ranges, watches, log indexes); "delete": deletion of keys; "cas": compare-and-swap; "leases": leases; "replication": more than one member; "failover": a guarantee of failover; "power_loss": guarantees under power loss; "clock_jumps": guarantees under jumps of the wall clock; "tls": TLS; "auth": authentication; "registers": get and put; "transactions": list-append transactions; "logs": logs; "sets": sets; "queues": queues; "operations": operations of its own; "file_damage": guarantees under damage to the files of one member; "several_leaders": several leaders at once; "interrupted_bootstrap": recovery from an interrupted first start without a wipe; "force": a forced restart as a new cluster; "token": a token that keeps clusters apart; "leader": reports of the leader; "status": reports of the term and the commit index; "native": real processes in real time (--native); "crash": members that keep their state across a restart; "stable_leader": PreVote and CheckQuorum; "live_removal": a driver that removes a member while it runs; "compact": a request that compacts one member's log; "disk_errors": guarantees under failed writes and a full disk
 function offers(name) end
 
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"
@@ -1589,7 +1590,7 @@ function unique_value(usual) end
 ---@return table?
 function cluster_description() end
 
----`deployment()`: if services of a Compose file or pods are the members, return {members=, election=, heartbeat=, pre_vote=, has_pods=, client_service=} as they run; otherwise nil
+---`deployment()`: if services of a Compose file or pods are the members, return {members=, election=, heartbeat=, E= (the election timeout), pre_vote=, has_pods=, client_service=} as they run; otherwise nil
 function deployment() end
 
 ---`param(name, default)`: return the value of --param name=value, or the default

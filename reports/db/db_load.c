@@ -47,6 +47,7 @@ enum {
     WORD_ASSUMED,
     WORD_OVER_TIME,
     WORD_FIRST_BOOT,
+    WORD_GRID,
     WORD_KINDS
 };
 
@@ -185,7 +186,7 @@ static void load_scenario(struct report_loaded *all, sqlite3_stmt *row)
                                                   "note",  "arms",         "experiment", "system",
                                                   "steps", "failure_mode", "cluster",    "cluster_problem",
                                                   "cluster_doubt", "cluster_diagnosis", "cluster_assumed", "over_time",
-                                                  "first_boot"};
+                                                  "first_boot", "grid"};
     all->scenarios = campaign_grow(all->scenarios, all->count, sizeof all->scenarios[0]);
     struct loaded_scenario *loaded = &all->scenarios[all->count++];
     sqlite3_int64 id = sqlite3_column_int64(row, 0);
@@ -347,7 +348,7 @@ static void load_tally(struct report_loaded *all, struct report_db_reader *reade
     tally->accepted = &all->known;
     tally->system = all->scenarios[slot].words[WORD_SYSTEM][0];
     tally->is_first_boot = all->scenarios[slot].words[WORD_FIRST_BOOT][0] != NULL;
-    tally->experiment = all->scenarios[slot].words[WORD_EXPERIMENT][0];
+    tally->experiment = all->scenarios[slot].words[scenario->is_experiment ? WORD_EXPERIMENT : WORD_GRID][0];
     tally->all = all->campaign.tallies;
     tally->all_count = all->count;
     struct campaign_retries *retries = report_db_read_retries(all->handle, scenario->number);

@@ -111,7 +111,7 @@ static void put_point(struct report_db *db, sqlite3_int64 id, const struct scrip
     size_t size = strlen(values) + strlen(" []");
     whole[strlen(whole) - size] = '\0';
     const char *experiment[] = {whole, NULL};
-    put_words(db, id, "experiment", experiment);
+    put_words(db, id, scenario->is_experiment ? "experiment" : "grid", experiment);
     free(values);
     free(whole);
 }

@@ -580,7 +580,7 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
         campaign->tallies[i].all = campaign->tallies;
         campaign->tallies[i].all_count = campaign->tally_count;
         const struct campaign_unit *unit = &campaign->plan.units[i];
-        if (unit->scenario->is_experiment) {
+        if (script_has_points(unit->scenario)) {
             campaign->tallies[i].experiment = script_get(unit->file, unit->scenario->number)->name;
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/plan.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
@@ -9,8 +10,8 @@
 #include "sim/campaign/night/retries.h"
 #include "sim/campaign/selection.h"
 #include "sim/campaign/sharding.h"
-#include "sim/campaign/turns.h"
 #include "sim/campaign/statistics/grid.h"
+#include "sim/campaign/turns.h"
 #include "sim/campaign/workers/load_watchdog.h"
 #include "sim/world/target/target.h"
 
@@ -56,7 +57,8 @@ bool campaign_unit_of(const struct script_file *file, const struct script_scenar
     struct campaign_plan_options unnamed = *options;
     unnamed.filters[0] = unnamed.scenarios[0] = NULL;
     *unit = unit_with_seeds(file, scenario, options);
-    return !scenario->is_experiment && is_kind_meant(scenario, options->kind) && campaign_selects(scenario, scenario, &unnamed);
+    return !script_has_points(scenario) && is_kind_meant(scenario, options->kind) &&
+           campaign_selects(scenario, scenario, &unnamed);
 }
 
 static void add_unit(struct campaign_plan *plan, const struct script_file *file,
@@ -70,7 +72,7 @@ static void add_unit(struct campaign_plan *plan, const struct script_file *file,
     plan->units[plan->unit_count++] = unit;
 }
 
-/* A scenario, or the points of an experiment. */
+/* A scenario, or the points of its grid. */
 static void add_scenario(struct campaign_plan *plan, const struct script_file *file, uint32_t number,
                          const struct campaign_plan_options *options)
 {
@@ -78,7 +80,7 @@ static void add_scenario(struct campaign_plan *plan, const struct script_file *f
     if (!is_kind_meant(whole, options->kind)) {
         return;
     }
-    if (!whole->is_experiment || options->kind == CAMPAIGN_LIST) {
+    if (!script_has_points(whole) || options->kind == CAMPAIGN_LIST) {
         if (campaign_selects(whole, whole, options)) {
             add_unit(plan, file, whole, options);
         }
@@ -133,12 +135,11 @@ static bool add_file(struct campaign_plan *plan, const char *path, bool is_named
     return true;
 }
 
-static bool is_required(const struct campaign_plan *plan, const char *path)
+static bool find_module(const struct campaign_plan *plan, const char *path, struct script_text *text)
 {
-    struct script_text text;
     for (size_t i = 0; i < plan->file_count; i++) {
-        for (uint32_t place = 1; script_text_of(plan->files[i], place, &text); place++) {
-            if (text.module && strcmp(text.path, path) == 0) {
+        for (uint32_t place = 1; script_text_of(plan->files[i], place, text); place++) {
+            if (text->module && strcmp(text->path, path) == 0) {
                 return true;
             }
         }
@@ -146,14 +147,35 @@ static bool is_required(const struct campaign_plan *plan, const char *path)
     return false;
 }
 
-/* A module in a subfolder may not load by itself, because its `require` calls are relative to the
- * scenario that uses it. That is an error only if no file that did load requires the module. */
+static bool is_required(const struct campaign_plan *plan, const char *path)
+{
+    return find_module(plan, path, &(struct script_text){0});
+}
+
+/* Opening such a module by itself would only load all that it requires once more. */
+static bool is_plain_module(const struct campaign_plan *plan, const char *path)
+{
+    struct script_text text;
+    bool is_plain = find_module(plan, path, &text);
+    for (size_t at = 0; is_plain && at < text.bytes.size; at++) {
+        is_plain = !sim_bytes_have_at(text.bytes, at, "scenario") &&
+                   !sim_bytes_have_at(text.bytes, at, "experiment");
+    }
+    return is_plain;
+}
+
+/* A module may not load by itself, because its `require` calls are relative to the scenario that uses it. That is an
+ * error only if no file that did load requires the module. */
 static bool add_files(struct campaign_plan *plan, const struct campaign_files *files,
                       const struct campaign_plan_options *options, char error[SCRIPT_TEXT_MAX])
 {
     char **errors = sim_allocate((files->count + 1) * sizeof errors[0]);
     const struct script_file **empty = sim_allocate((files->count + 1) * sizeof(struct script_file *));
     for (size_t i = 0; i < files->count; i++) {
+        if (!files->is_named[i] && is_plain_module(plan, files->paths[i])) {
+            continue;
+        }
+
         bool needs_scenario = files->is_named[i] && !options->second_fuzzer;
         bool is_added = add_file(plan, files->paths[i], needs_scenario, options, error);
         errors[i] = is_added ? NULL : sim_copy_text(error);
@@ -263,6 +285,11 @@ static bool has_any(const struct campaign_plan *plan)
 static void explain_nothing(const struct campaign_plan *plan, const struct campaign_plan_options *options,
                             char error[SCRIPT_TEXT_MAX])
 {
+    if (options->tags[0] && has_any(plan)) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "--tag: the selection leaves no scenario");
+        return;
+    }
+
     bool wants_experiments = options->kind == CAMPAIGN_EXPERIMENTS;
     const char *hint = !has_any(plan)      ? ""
                        : wants_experiments ? ", only scenarios; use faultline run"

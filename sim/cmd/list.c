@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
 #include "sim/campaign/claims.h"
+#include "sim/campaign/statistics/grid.h"
 #include "sim/campaign/workers/pool.h"
 #include "sim/campaign/workers/watchdog.h"
 #include "sim/check/plan.h"
@@ -120,6 +121,12 @@ static void print_scenario(const struct script_scenario *scenario)
 {
     printf("  %s  (%s%" PRIu64 " seeds, line %" PRIu32 ")\n", scenario->name,
            scenario->is_experiment ? "experiment, " : "", scenario->seeds, scenario->line);
+    for (uint32_t point = 0;
+         !scenario->is_experiment && scenario->axis_count > 0 && point < scenario->point_count; point++) {
+        char *values = campaign_grid_text(scenario, point);
+        printf("      [%s]\n", values);
+        free(values);
+    }
     print_words("claims", scenario->claims);
     print_words("tags", scenario->tags);
     print_words("shows", scenario->shows);

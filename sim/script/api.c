@@ -1,16 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/api.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/nearest.h"
+#include "sim/base/text.h"
 #include "sim/script/arguments.h"
 #include "sim/script/json.h"
 #include "sim/script/script.h"
 #include "sim/script/text.h"
+#include "sim/world/faults/table.h"
 
 #include <stdio.h>
 #include <string.h>
 
-static const struct script_api_line api_lines[] = {
+/* A text of api.def may end with one of these marks, which stands for a list from a table. */
+#define API_LIST_OF_CAPABILITIES "\1"
+#define API_LIST_OF_FAULTS "\2"
+
+enum { LISTING_BYTES = 4096 };
+
+static struct script_api_line api_lines[] = {
 #define GLOBAL(name, written, text) {"", #name, written, text, NULL},
 #define VALUE(name, number, text) {"", #name, #name, text, NULL},
 #define RUN_VALUE(name, text) {"", #name, #name, text, NULL},
@@ -40,20 +49,64 @@ static const struct script_api_line api_lines[] = {
 
 enum { LINES = sizeof api_lines / sizeof api_lines[0] };
 
-const struct script_api_line *script_api(uint32_t *count)
-{
-    *count = LINES;
-    return api_lines;
-}
-
-static const struct script_api_line option_lines[] = {
+static struct script_api_line option_lines[] = {
 #define API_OPTION(of, name, type, written, text) {#of, #name, written, text, type},
 #include "sim/script/api.def"
 };
 
+enum { OPTION_LINES = sizeof option_lines / sizeof option_lines[0] };
+
+static void append_capabilities(char out[LISTING_BYTES])
+{
+    static const char *const rows[][2] = {
+#define CAPABILITY(name, lua, text) {lua, text},
+#include "sim/world/target/capabilities.def"
+    };
+    for (size_t slot = 0; rows[slot][0]; slot++) {
+        sim_text_append(out, LISTING_BYTES, "%s\"%s\": %s", slot > 0 ? "; " : "", rows[slot][0],
+                        rows[slot][1]);
+    }
+}
+
+static void append_faults(char out[LISTING_BYTES])
+{
+    for (int wants_default = 1; wants_default >= 0; wants_default--) {
+        sim_text_append(out, LISTING_BYTES, "%s", wants_default ? "nil:" : "; also available:");
+        for (enum sim_fault_kind kind = 0; kind < SIM_KIND_COUNT; kind++) {
+            const struct sim_fault_row *row = sim_fault_row(kind);
+            if ((row->users & SIM_BY_NEMESIS) && (row->nemesis_place > 0) == wants_default) {
+                sim_text_append(out, LISTING_BYTES, " %s", row->name);
+            }
+        }
+    }
+}
+
+/* Replaces the mark in the one line that has it. `out` is empty until then, and holds that line's text afterwards. */
+static void insert_list(struct script_api_line *lines, size_t count, const char *mark,
+                        void (*append)(char out[LISTING_BYTES]), char out[LISTING_BYTES])
+{
+    for (size_t slot = 0; out[0] == '\0' && slot < count; slot++) {
+        if (sim_ends_with(lines[slot].text, mark)) {
+            sim_text_append(out, LISTING_BYTES, "%.*s", (int)strlen(lines[slot].text) - 1, lines[slot].text);
+            append(out);
+            lines[slot].text = out;
+        }
+    }
+}
+
+const struct script_api_line *script_api(uint32_t *count)
+{
+    static char text[LISTING_BYTES];
+    insert_list(api_lines, LINES, API_LIST_OF_CAPABILITIES, append_capabilities, text);
+    *count = LINES;
+    return api_lines;
+}
+
 const struct script_api_line *script_api_options(uint32_t *count)
 {
-    *count = sizeof option_lines / sizeof option_lines[0];
+    static char text[LISTING_BYTES];
+    insert_list(option_lines, OPTION_LINES, API_LIST_OF_FAULTS, append_faults, text);
+    *count = OPTION_LINES;
     return option_lines;
 }
 
@@ -63,10 +116,10 @@ void script_api_hint_global(const char *name, char *out, size_t size)
         {"os", "use now() for the time"},
         {"io", "use print or note to write to the trace"},
         {"debug", NULL},
-        {"package", "use require to load files from the scenario's folder"},
+        {"package", "use require to load a module"},
         {"collectgarbage", NULL},
-        {"dofile", "use require to load files from the scenario's folder"},
-        {"loadfile", "use require to load files from the scenario's folder"},
+        {"dofile", "use require to load a module"},
+        {"loadfile", "use require to load a module"},
     };
     for (size_t i = 0; i < sizeof left_out / sizeof left_out[0]; i++) {
         if (strcmp(left_out[i][0], name) == 0) {

@@ -275,9 +275,19 @@ const struct script_scenario *script_get(const struct script_file *file, uint32_
 
 /* --- scenario "name" {…} --- */
 
+/* Each run evaluates the file again, so the row comes from the declaration at index 2. */
+static void push_row(lua_State *lua, const struct script_axis *axis, const struct script_value *value)
+{
+    (void)lua_getfield(lua, 2, "grid");
+    (void)lua_getfield(lua, -1, axis->name);
+    (void)lua_geti(lua, -1, value - axis->values + 1);
+    lua_replace(lua, -3);
+    lua_pop(lua, 1);
+}
+
 static void push_point(lua_State *lua, const struct script_scenario *scenario, uint32_t point)
 {
-    if (!scenario->is_experiment) {
+    if (!script_has_points(scenario)) {
         lua_pushnil(lua);
         return;
     }
@@ -286,7 +296,9 @@ static void push_point(lua_State *lua, const struct script_scenario *scenario, u
     for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
         const struct script_value *value = script_point_value(scenario, point, axis);
         bool is_text = value->number != value->number;
-        if (value->is_boolean) {
+        if (value->is_row) {
+            push_row(lua, &scenario->axes[axis], value);
+        } else if (value->is_boolean) {
             lua_pushboolean(lua, strcmp(value->text, "true") == 0);
         } else if (is_text) {
             (void)lua_pushstring(lua, value->text);

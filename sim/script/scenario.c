@@ -14,13 +14,12 @@
 
 #define COUNT(list) (sizeof(list) / sizeof((list)[0]))
 
-enum { AXES_MAX = 8, POINTS_MAX = 100000 };
+enum { AXES_MAX = 8, POINTS_MAX = 100000, SEEDS_DEFAULT = 100, SEEDS_MAX = 1000000000 };
 
 /* Keys without an offset are looked at by themselves. */
 #define LATER(key, kind) {key, kind, 0, 0, 0, NULL}
 
 struct reading {
-    uint64_t seeds;
     uint64_t seeds_per_boot;
     const char *source;
     const char *note;
@@ -31,7 +30,7 @@ struct reading {
 static const struct script_key scenario_keys[] = {
     LATER("claims", SCRIPT_TABLE),
     LATER("tags", SCRIPT_TABLE),
-    {"seeds", SCRIPT_U64, offsetof(struct reading, seeds), 1, UINT64_C(1000000000), NULL},
+    LATER("seeds", SCRIPT_ANY),
     {"seeds_per_boot", SCRIPT_U64, offsetof(struct reading, seeds_per_boot), 1, 1000, NULL},
     LATER("cluster", SCRIPT_ANY),
     LATER("sites", SCRIPT_ANY),
@@ -53,13 +52,13 @@ static const struct script_key scenario_keys[] = {
     LATER("expect", SCRIPT_TABLE),
     LATER("limit", SCRIPT_ANY),
     LATER("run", SCRIPT_FUNCTION),
+    LATER("grid", SCRIPT_TABLE),
     /* An experiment's only. */
     {"source", SCRIPT_TEXT, offsetof(struct reading, source), 0, 0, NULL},
-    LATER("grid", SCRIPT_TABLE),
     LATER("figure", SCRIPT_TABLE),
 };
 
-enum { SCENARIO_KEYS = COUNT(scenario_keys) - 3, EXPERIMENT_KEYS = COUNT(scenario_keys) };
+enum { SCENARIO_KEYS = COUNT(scenario_keys) - 2, EXPERIMENT_KEYS = COUNT(scenario_keys) };
 
 const char *script_keep(struct base_arena *arena, const char *text)
 {
@@ -234,6 +233,36 @@ static size_t sorted_keys(lua_State *lua, const struct script_path *path, const 
     return count;
 }
 
+/* An axis's value on top of the stack, which may be a table with a name; pops it. */
+static struct script_value read_axis_value(lua_State *lua, const struct script_path *path, const char *name,
+                                           struct base_arena *arena)
+{
+    if (!lua_istable(lua, -1)) {
+        return read_value(lua, path, name, arena);
+    }
+
+    if (lua_getfield(lua, -1, "name") != LUA_TSTRING) {
+        script_path_error(lua, path, "found a table without a name, expected { name = \"…\", … }");
+    }
+    struct script_value row = read_value(lua, path, name, arena);
+    row.is_row = true;
+    lua_pop(lua, 1);
+    return row;
+}
+
+/* Reports, replay lines and the memory tell two rows apart only by their names. */
+static void check_last_row(lua_State *lua, const struct script_path *path, const struct script_value *values,
+                           lua_Integer last)
+{
+    for (lua_Integer slot = 0; slot < last; slot++) {
+        if ((values[slot].is_row || values[last].is_row) &&
+            strcmp(values[slot].text, values[last].text) == 0) {
+            script_path_error(lua, path, "found two rows with the name \"%.100s\", expected one",
+                              values[last].text);
+        }
+    }
+}
+
 static void read_grid(lua_State *lua, const struct script_path *path, struct base_arena *arena,
                       struct script_scenario *out)
 {
@@ -243,6 +272,9 @@ static void read_grid(lua_State *lua, const struct script_path *path, struct bas
     if (lua_getfield(lua, 2, "grid") == LUA_TNIL) {
         lua_pop(lua, 1);
         return;
+    }
+    if (lua_rawlen(lua, -1) > 0) {
+        script_path_error(lua, &inner, "found a list, expected lists with names, as in { case = { … } }");
     }
     size_t count = sorted_keys(lua, &inner, names);
     struct script_axis *axes = base_arena_alloc(arena, (count + 1) * sizeof *axes);
@@ -259,7 +291,8 @@ static void read_grid(lua_State *lua, const struct script_path *path, struct bas
             .name = script_keep(arena, names[i]), .value_count = (uint32_t)size, .values = values};
         for (lua_Integer j = 0; j < size; j++) {
             (void)lua_rawgeti(lua, -1, j + 1);
-            values[j] = read_value(lua, &axis, axes[i].name, arena);
+            values[j] = read_axis_value(lua, &axis, axes[i].name, arena);
+            check_last_row(lua, &axis, values, j);
         }
         out->point_count *= (uint32_t)size;
         lua_pop(lua, 1);
@@ -483,18 +516,40 @@ static const char *read_quorums(lua_State *lua, struct base_arena *arena)
     return quorums;
 }
 
+/* `seeds = N`, or `seeds = { core = N, server = N }`. Returns the number for the file's target. */
+static uint64_t read_seeds(lua_State *lua, const struct script_path *path)
+{
+    struct counts {
+        uint64_t core, server;
+    } counts = {SEEDS_DEFAULT, SEEDS_DEFAULT};
+    static const struct script_key keys[] = {{"core", SCRIPT_U64, offsetof(struct counts, core), 1, SEEDS_MAX,
+                                              NULL},
+                                             {"server", SCRIPT_U64, offsetof(struct counts, server), 1,
+                                              SEEDS_MAX, NULL}};
+    struct script_path inner = script_path_in(path, "seeds");
+    int type = lua_getfield(lua, 2, "seeds");
+    if (type == LUA_TTABLE) {
+        script_read_table(lua, -1, &inner, keys, COUNT(keys), &counts);
+    } else if (type != LUA_TNIL) {
+        script_read_value(lua, -1, &inner, &keys[0], &counts);
+        counts.server = counts.core;
+    }
+    lua_pop(lua, 1);
+    return sim_target_can(script_target(lua), SIM_CAN_PROCESSES) ? counts.server : counts.core;
+}
+
 void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena *arena,
                           struct script_scenario *out)
 {
     static const char *const none[] = {NULL};
     struct script_path path = {.call = is_experiment ? "experiment" : "scenario"};
     struct script_place place = place_in_main_file(lua);
-    struct reading reading = {.seeds = 100, .failure_mode = SIM_MODE_COUNT, .is_strict = true};
+    struct reading reading = {.failure_mode = SIM_MODE_COUNT, .is_strict = true};
     script_read_table(lua, 2, &path, scenario_keys, is_experiment ? EXPERIMENT_KEYS : SCENARIO_KEYS, &reading);
     *out = (struct script_scenario){.name = script_keep(arena, lua_tostring(lua, 1)),
                                     .file = script_keep(arena, place.source->path),
                                     .line = place.line,
-                                    .seeds = reading.seeds,
+                                    .seeds = read_seeds(lua, &path),
                                     .seeds_per_boot = reading.seeds_per_boot,
                                     .source = script_keep(arena, reading.source),
                                     .note = script_keep(arena, reading.note),

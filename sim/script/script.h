@@ -24,6 +24,7 @@ struct script_value {
     double number; /* NAN: it is none. */
     bool is_whole;
     bool is_boolean; /* Its text is "true" or "false". */
+    bool is_row;     /* It stands for a table, whose field `name` is its text. */
 };
 
 /* Points that others published: two columns of a CSV file in the scenario's folder, in the units of the
@@ -117,8 +118,7 @@ struct script_scenario {
     const struct script_expect *expects; /* Judged over all seeds; NULL: none. */
     uint32_t expect_count;
     bool is_experiment;
-    /* An experiment's. */
-    const char *source; /* NULL: none. */
+    const char *source; /* An experiment's; NULL: none. */
     uint32_t axis_count;
     uint32_t point;                 /* Which one this is, of those that a plan has taken apart. */
     uint32_t point_count;           /* Every combination: the product of all axes; 1 without any. */
@@ -141,6 +141,12 @@ struct script_scenario {
     uint64_t first_seed; /* Of a plain run; 0 stands for 1. */
     const char *quorums; /* The option `cluster.quorums`, if that is written as a text; else NULL. */
 };
+
+/* Whether a plan takes it apart into points. An experiment without axes has one. */
+static inline bool script_has_points(const struct script_scenario *scenario)
+{
+    return scenario->is_experiment || scenario->axis_count > 0;
+}
 
 /* The seed that determines a run until c:end_boot(). */
 static inline uint64_t script_boot_seed(const struct script_scenario *scenario, uint64_t seed)
@@ -285,7 +291,7 @@ struct script_observer {
 
 struct script_run_options {
     uint64_t seed;
-    uint32_t point; /* Of an experiment's grid. */
+    uint32_t point; /* Of the scenario's grid. */
     const struct script_param *params;
     uint32_t param_count;
     struct sim_sink *sink;    /* NULL: nothing is recorded but the digest. */

@@ -39,3 +39,12 @@ struct sim_roster sim_roster_of(const struct sim_world *world, sim_machine_numbe
 
     return (struct sim_roster){voters, learners, voter_count};
 }
+
+bool sim_has_seen_removal(const struct sim_world *world, sim_machine_number member)
+{
+    const struct sim_machine *machine = sim_machine_at(world, member);
+    if (machine->end == MEMBER_END_REMOVED && !machine->is_alive) {
+        return true;
+    }
+    return world->target->removal && world->target->removal(machine) == SIM_REMOVED;
+}

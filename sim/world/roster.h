@@ -12,5 +12,7 @@ struct sim_roster {
 
 /* The member must be running. The result is empty if it has no configuration yet. */
 struct sim_roster sim_roster_of(const struct sim_world *world, sim_machine_number member);
+/* Whether the target reports the member's removal, or the member has exited because of it. */
+bool sim_has_seen_removal(const struct sim_world *world, sim_machine_number member);
 
 #endif

@@ -104,7 +104,7 @@ mistaken '{ 0, 20 }' '{ 0, 20 }, log_y = true' 'expected a number above 0 on a l
 mistaken 'kind = "bar"' 'kind = "bar", x_range = { 0, 1 }' 'bars are evenly spaced'
 mistaken 'kind = "bar"' 'kind = "bar", step = 1' 'only a figure with kind = "time" has a step'
 mistaken 'name = "rate"' 'name = "rate", x = "outage"' 'since time is along x'
-mistaken 'true, false' 'true, {}' 'expected numbers, strings or booleans'
+mistaken 'true, false' 'true, print' 'expected numbers, strings or booleans'
 sed 's/step = 1\*s/step = 1*us/' series.lua >fine.lua
 ends_saying 3 'found a step that gives over 10000 intervals' sweep fine.lua -o fine --jobs 1
 

@@ -60,6 +60,7 @@ static void list_steps(void *context, uint64_t task, struct base_buffer *result)
     uint32_t source = job->plan->listings[job->first + task].source;
     struct sim_step_log log = {.is_listing = true};
     struct script_run_options options = {.seed = source + 1,
+                                         .point = scenario->point,
                                          .params = job->options->plan.params,
                                          .param_count = job->options->plan.param_count,
                                          .steps = &campaign_worker_steps,

@@ -142,7 +142,7 @@ static void put_declaration(const struct cmd_transcript *transcript, FILE *out)
 {
     const struct campaign_plan_options *plan = transcript->plan;
     bool is_plain = transcript->is_fresh && plan->seed_first == 1 && plan->param_count == 0 && !plan->strict;
-    if (is_plain || transcript->scenario->is_experiment) {
+    if (is_plain || script_has_points(transcript->scenario)) {
         return;
     }
 

@@ -514,7 +514,7 @@ static void push_script(lua_State *lua, const struct campaign_shrink_options *op
     lua_pushinteger(lua, SCRIPT_FUZZ_KINDS);
     lua_setfield(lua, -2, "default_kinds");
     script_field_text(lua, "trial", script_file_target(options->file)->trial);
-    if (options->scenario->is_experiment) {
+    if (script_has_points(options->scenario)) {
         push_point(lua, options->scenario);
         lua_setfield(lua, -2, "point");
     }

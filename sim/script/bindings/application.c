@@ -56,13 +56,17 @@ static void add_machines(lua_State *lua, int index, const char *call, int depth)
         }
         return;
     }
-    bool is_cluster = script_object_at(lua, index, &script_cluster_class) != NULL;
+    uint32_t site = script_site_at(lua, index);
+    bool is_cluster = site != 0 || script_object_at(lua, index, &script_cluster_class) != NULL;
     sim_machine_number first = is_cluster ? 1 : script_check_machine(lua, index, call);
     sim_machine_number last = is_cluster ? sim_member_count(world_of(lua)) : first;
     if (first > SIM_MEMBERS_MAX && !sim_is_app_number(first)) {
         script_argument_error(lua, index, call, "a member, an application or the cluster");
     }
     for (sim_machine_number number = first; number <= last; number++) {
+        if (site != 0 && !(script_site_members(lua, site) & script_member_bit(number))) {
+            continue;
+        }
         (sim_is_app_number(number) ? script_push_app : script_push_member)(lua, number);
         lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
     }

@@ -3,6 +3,7 @@
 #include "sim/script/bindings/cluster.h"
 
 #include "sim/script/bindings/leader_search.h"
+#include "sim/script/bindings/stopping.h"
 #include "sim/script/api.h"
 #include "sim/script/catalogue/reliance.h"
 #include "sim/script/needs.h"
@@ -94,18 +95,31 @@ static uint64_t members_with_role(lua_State *lua, const char *role)
         members |= strcmp(roles[member - 1], role) == 0 ? script_member_bit(member) : 0;
     }
     if (members == 0) {
-        script_argument_error(lua, 2, "c:members(role)", "one of the driver's roles");
+        script_argument_error(lua, 2, "c:members(name)", "a site, or one of the driver's roles");
     }
     return members;
 }
 
 int script_cluster_members(lua_State *lua)
 {
+    static const struct script_key key = {.name = "removed", .type = SCRIPT_BOOL};
     const struct script_run *run = script_cluster_self(lua, "members");
     uint32_t count = sim_member_count(run->world);
     uint64_t members = count == 64 ? UINT64_MAX : (UINT64_C(1) << count) - 1;
-    if (lua_type(lua, 2) == LUA_TSTRING) {
+    uint32_t site = script_site_at(lua, 2);
+    bool wants_removed = false;
+    if (site != 0) {
+        members = script_site_members(lua, site);
+    } else if (lua_type(lua, 2) == LUA_TSTRING) {
         members &= members_with_role(lua, lua_tostring(lua, 2));
+    } else if (lua_istable(lua, 2)) {
+        script_read_table(lua, 2, &(struct script_path){.call = "c:members"}, &key, 1, &wants_removed);
+    }
+
+    for (sim_machine_number member = 1; !wants_removed && member <= count; member++) {
+        if (script_member_is_removed(lua, member)) {
+            members &= ~script_member_bit(member);
+        }
     }
     script_push_members(lua, members);
     return 1;

@@ -22,7 +22,6 @@
 #include "sim/script/run/inputs.h"
 #include "sim/script/strict/replies.h"
 #include "sim/script/text.h"
-#include "sim/world/target/hooks.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/deployment.h"
 #include "sim/world/faults/tear.h"
@@ -31,6 +30,7 @@
 #include "sim/world/programs/processes.h"
 #include "sim/world/programs/services.h"
 #include "sim/world/stage.h"
+#include "sim/world/target/hooks.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -172,6 +172,71 @@ sim_machine_number script_check_machine(lua_State *lua, int index, const char *c
                               "a member (or its number or name), a client, an application or \"discovery\"");
     }
     return member;
+}
+
+uint32_t script_site_at(lua_State *lua, int index)
+{
+    struct sim_world *world = script_run_check(lua, "a site")->world;
+    const struct sim_site_options *sites = &sim_world_options(world)->sites;
+    for (uint32_t site = 0; lua_type(lua, index) == LUA_TSTRING && site < sites->count; site++) {
+        if (strcmp(sites->names[site], lua_tostring(lua, index)) == 0) {
+            return member_named(world, sites->names[site]) == 0 ? site + 1 : 0;
+        }
+    }
+    return 0;
+}
+
+uint64_t script_site_members(lua_State *lua, uint32_t site)
+{
+    const struct sim_world *world = script_run_check(lua, "a site")->world;
+    uint64_t members = 0;
+    for (sim_machine_number member = 1; member <= sim_member_count(world); member++) {
+        members |= sim_site_of(world, member) == site ? script_member_bit(member) : 0;
+    }
+    return members;
+}
+
+static void append_machine(lua_State *lua, const char *call, sim_machine_number machine,
+                           struct script_machines *out)
+{
+    if (out->count == SIM_NUMBER_MAX) {
+        script_error(lua, "%s: found more than %d machines", call, SIM_NUMBER_MAX);
+    }
+    out->items[out->count++] = (uint16_t)machine;
+}
+
+static void append_machine_or_site(lua_State *lua, int index, const char *call, struct script_machines *out)
+{
+    uint32_t site = script_site_at(lua, index);
+    if (site == 0) {
+        append_machine(lua, call, script_check_machine(lua, index, call), out);
+        return;
+    }
+
+    const struct script_run *run = script_run_check(lua, call);
+    out->has_site = true;
+    for (sim_machine_number machine = 0; (machine = sim_site_next(run->world, site, machine));) {
+        if (machine != run->admin) { /* The operator must be able to repair a lost site. */
+            append_machine(lua, call, machine, out);
+        }
+    }
+}
+
+void script_check_machines(lua_State *lua, int index, const char *call, struct script_machines *out)
+{
+    out->count = 0;
+    out->has_site = false;
+    if (!lua_istable(lua, index)) {
+        append_machine_or_site(lua, index, call, out);
+        return;
+    }
+
+    script_check_list(lua, index, call);
+    for (lua_Integer i = 1; i <= (lua_Integer)lua_rawlen(lua, index); i++) {
+        (void)lua_rawgeti(lua, index, i);
+        append_machine_or_site(lua, -1, call, out);
+        lua_pop(lua, 1);
+    }
 }
 
 void script_check_done(lua_State *lua, const char *call, const char *refusal)

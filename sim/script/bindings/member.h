@@ -14,6 +14,19 @@ sim_machine_number script_check_member(lua_State *lua, int index, const char *ca
 uint64_t script_check_members(lua_State *lua, int index, const char *call);
 /* A member, a client or an application, of which one can be cut off. */
 sim_machine_number script_check_machine(lua_State *lua, int index, const char *call);
+/* The number, from 1, of the site whose name stands at `index`; 0 for any other value. A member's name goes first. */
+uint32_t script_site_at(lua_State *lua, int index);
+/* The members of a site, as bits by number. */
+uint64_t script_site_members(lua_State *lua, uint32_t site);
+
+struct script_machines {
+    uint16_t items[SIM_NUMBER_MAX];
+    uint32_t count;
+    bool has_site;
+};
+
+/* The machines that the value at `index` stands for: one, all of a site, or those of a list of both. */
+void script_check_machines(lua_State *lua, int index, const char *call, struct script_machines *out);
 /* Push a list of the members whose bits are set. */
 void script_push_members(lua_State *lua, uint64_t members);
 static inline uint64_t script_member_bit(sim_machine_number member)

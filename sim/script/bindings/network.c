@@ -4,27 +4,21 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/file.h"
-#include "sim/script/run/inputs.h"
 #include "sim/script/needs.h"
+#include "sim/script/run/inputs.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/link_owners.h"
 #include "sim/world/network/port_cut.h"
+#include "sim/world/network/sites.h"
 
-/* Put the machines of the list (or the one machine) at `index` into a group. */
+/* Put the machines at `index` into a group. */
 static void add_group(lua_State *lua, int index, uint32_t group, uint32_t *groups, uint32_t *count)
 {
     static const char call[] = "c:partition({a, b}, {c, d, e})";
-    bool is_list = lua_istable(lua, index);
-    script_check_list(lua, index, call);
-    lua_Integer size = is_list ? (lua_Integer)lua_rawlen(lua, index) : 1;
-    for (lua_Integer i = 1; i <= size; i++) {
-        if (is_list) {
-            (void)lua_rawgeti(lua, index, i);
-        } else {
-            lua_pushvalue(lua, index);
-        }
-        sim_machine_number machine = script_check_machine(lua, -1, call);
-        lua_pop(lua, 1);
+    struct script_machines machines;
+    script_check_machines(lua, index, call, &machines);
+    for (uint32_t slot = 0; slot < machines.count; slot++) {
+        sim_machine_number machine = machines.items[slot];
         if (groups[machine] != 0 && groups[machine] != group) {
             script_error(lua, "%s: found machine %s%u in two groups", call,
                          sim_is_app_number(machine) ? "a" : "",
@@ -58,38 +52,52 @@ static lua_Integer count_at(lua_State *lua, int index)
     return lua_istable(lua, index) ? (lua_Integer)lua_rawlen(lua, index) : 1;
 }
 
-static sim_machine_number machine_at(lua_State *lua, int index, lua_Integer i, const char *call)
+struct link_ends {
+    struct script_machines from, to;
+};
+
+static void read_ends(lua_State *lua, const char *call, struct link_ends *out)
 {
-    if (!lua_istable(lua, index)) {
-        return script_check_machine(lua, index, call);
-    }
-    (void)lua_rawgeti(lua, index, i);
-    sim_machine_number machine = script_check_machine(lua, -1, call);
-    lua_pop(lua, 1);
-    return machine;
+    script_check_machines(lua, 2, call, &out->from);
+    script_check_machines(lua, 3, call, &out->to);
 }
 
-/* Do it to the link from each machine at 2 to each at 3; both may be lists. A port replaces `act` by its cut. */
+/* Finds the next link from a machine of one end to one of the other, from `*slot` = 0. A site stands for all that it has,
+ * so its pairs without a link are no mistake. */
+static bool next_link(lua_State *lua, const char *call, const struct link_ends *ends, uint32_t *slot,
+                      sim_machine_number *from, sim_machine_number *to)
+{
+    const struct sim_world *world = script_run_check(lua, call)->world;
+    while (*slot < ends->from.count * ends->to.count) {
+        *from = ends->from.items[*slot / ends->to.count];
+        *to = ends->to.items[*slot % ends->to.count];
+        ++*slot;
+        if (sim_has_link(world, *from, *to)) {
+            return true;
+        }
+
+        if (!ends->from.has_site && !ends->to.has_site) {
+            script_error(lua, "%s: found %s", call,
+                         *from == *to ? "the same machine twice"
+                                      : "two clients, but clients have no link to each other");
+        }
+    }
+    return false;
+}
+
+/* Do it to the link from each machine at 2 to each at 3. A port replaces `act` by its cut. */
 static int each_link(lua_State *lua, const char *call, struct sim_world *world, uint16_t port,
                      void (*act)(struct sim_world *world, sim_machine_number a, sim_machine_number b))
 {
-    script_check_list(lua, 2, call);
-    script_check_list(lua, 3, call);
-    for (lua_Integer i = 1; i <= count_at(lua, 2); i++) {
-        sim_machine_number from = machine_at(lua, 2, i, call);
-        for (lua_Integer j = 1; j <= count_at(lua, 3); j++) {
-            sim_machine_number to = machine_at(lua, 3, j, call);
-            if (from == to) {
-                script_error(lua, "%s: found the same machine twice", call);
-            }
-            if (!sim_has_link(world, from, to)) {
-                script_error(lua, "%s: found two clients, but clients have no link to each other", call);
-            }
-            if (port != 0) {
-                script_check_done(lua, call, sim_port_cut(world, from, to, port));
-            } else {
-                act(world, from, to);
-            }
+    struct link_ends ends;
+    sim_machine_number from = 0;
+    sim_machine_number to = 0;
+    read_ends(lua, call, &ends);
+    for (uint32_t slot = 0; next_link(lua, call, &ends, &slot, &from, &to);) {
+        if (port != 0) {
+            script_check_done(lua, call, sim_port_cut(world, from, to, port));
+        } else {
+            act(world, from, to);
         }
     }
     return 0;
@@ -107,11 +115,24 @@ static void count_if_empty(lua_State *lua, int last, struct sim_world *world, en
 
 int script_cluster_isolate(lua_State *lua)
 {
+    static const char call[] = "c:isolate(m)";
     struct script_run *run = script_cluster_self(lua, "isolate");
-    script_check_list(lua, 2, "c:isolate(m)");
+    script_check_list(lua, 2, call);
     count_if_empty(lua, 2, run->world, SIM_KIND_ISOLATE);
     for (lua_Integer i = 1; i <= count_at(lua, 2); i++) {
-        sim_isolate(run->world, machine_at(lua, 2, i, "c:isolate(m)"));
+        if (lua_istable(lua, 2)) {
+            (void)lua_rawgeti(lua, 2, i);
+        } else {
+            lua_pushvalue(lua, 2);
+        }
+
+        uint32_t site = script_site_at(lua, -1);
+        if (site != 0) {
+            sim_site_isolate(run->world, site, run->admin);
+        } else {
+            sim_isolate(run->world, script_check_machine(lua, -1, call));
+        }
+        lua_pop(lua, 1);
     }
     return 0;
 }
@@ -180,14 +201,19 @@ static void read_link_change(lua_State *lua, int index, const struct script_path
 static void link_all_of_machine(lua_State *lua, struct sim_world *world)
 {
     const struct script_path path = {.call = "c:inject"};
-    sim_machine_number from = lua_isnil(lua, 2) ? 0 : script_check_machine(lua, 2, path.call);
-    sim_machine_number to = from != 0 ? 0 : script_check_machine(lua, 3, path.call);
+    bool is_incoming = lua_isnil(lua, 2);
+    struct script_machines machines;
+    script_check_machines(lua, is_incoming ? 3 : 2, path.call, &machines);
 
     struct sim_link_options options;
     sim_link_base_options(world, 0, 0, &options);
     read_link_change(lua, 4, &path, &options);
     script_count_settings(lua, 4, "c:link");
-    sim_link_configure_machine(world, from, to, &options, named_aspects(lua, 4));
+    for (uint32_t slot = 0; slot < machines.count; slot++) {
+        sim_machine_number machine = machines.items[slot];
+        sim_link_configure_machine(world, is_incoming ? 0 : machine, is_incoming ? machine : 0, &options,
+                                   named_aspects(lua, 4));
+    }
 }
 
 int script_cluster_link(lua_State *lua)
@@ -200,19 +226,22 @@ int script_cluster_link(lua_State *lua)
     }
 
     const struct script_path path = {.call = "c:link"};
-    struct sim_link_options options;
-    sim_machine_number from = script_check_machine(lua, 2, call);
-    sim_machine_number to = script_check_machine(lua, 3, call);
-    if (from == to || !lua_istable(lua, 4)) {
-        script_argument_error(lua, from == to ? 3 : 4, call, from == to ? "another machine" : "a table");
+    struct link_ends ends;
+    read_ends(lua, call, &ends);
+    if (!lua_istable(lua, 4)) {
+        script_argument_error(lua, 4, call, "a table");
     }
-    if (!sim_has_link(run->world, from, to)) {
-        script_error(lua, "%s: found two clients, but clients have no link to each other", call);
+
+    count_if_empty(lua, 3, run->world, SIM_KIND_LATE);
+    sim_machine_number from = 0;
+    sim_machine_number to = 0;
+    for (uint32_t slot = 0; next_link(lua, call, &ends, &slot, &from, &to);) {
+        struct sim_link_options options;
+        sim_link_base_options(run->world, from, to, &options);
+        read_link_change(lua, 4, &path, &options);
+        script_count_settings(lua, 4, path.call);
+        sim_link_configure(run->world, from, to, &options, named_aspects(lua, 4));
     }
-    sim_link_base_options(run->world, from, to, &options);
-    read_link_change(lua, 4, &path, &options);
-    script_count_settings(lua, 4, path.call);
-    sim_link_configure(run->world, from, to, &options, named_aspects(lua, 4));
     return 0;
 }
 

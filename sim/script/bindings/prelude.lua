@@ -236,10 +236,12 @@ local function change(c, call, kinds, members, joint, within)
   while true do
     local was_starting = native.is_any_starting()
     local done, err = until_deadline(deadline, native.change, c, call, kinds, members, joint)
-    if done then return true end
     -- What became of a call without an answer, the list of members tells.
-    open = open or err.unknown
-    if open and until_deadline(deadline, native.listed, c, call, kinds, members) then return true end
+    open = open or not done and err.unknown
+    if done or open and until_deadline(deadline, native.listed, c, call, kinds, members) then
+      for i, m in ipairs(members) do native.note_change(m, kinds:sub(i, i) == "r") end
+      return true
+    end
     local is_late = now() - began >= (within and within - 0.5 or open and 120 or 10)
     local is_early = was_starting and err.code == "not enough started members"
     -- For a moment, etcd refuses to add a URL again that was just added and removed.
@@ -568,6 +570,49 @@ function faults.slow(c, _, pool)
   return m and inject(c, "slow", { on = m, factor = random(2, 100) })
 end
 
+function faults.loss(c, _, pool)
+  local order, percent = shuffle(pool()), random(5, 50)
+  return order[2] and inject(c, "loss", { on = order[1], to = order[2], loss = percent / 100 })
+end
+
+function faults.reset(c, _, pool)
+  local all = pool()
+  local m = all[1] and choose(all)
+  if m and random_fault() then c:reset(m) end
+end
+
+-- What a machine receives takes up to half as long as the fault lasts.
+for name, option in pairs { late = "to", lag = "on" } do
+  faults[name] = function(c, length, pool)
+    local m, latency = shuffle(pool())[1], random(0.1, 0.5) * length
+    return m and inject(c, name, { [option] = m, latency = latency })
+  end
+end
+
+function faults.storm(c, length) return inject(c, "storm", { latency = random(0.01, 0.1) * length }) end
+function faults.mtu(c) return inject(c, "mtu", { amount = choose { 576, 1400 } }) end
+function faults.crash_all(c, _, pool) return inject(c, "crash_all", { on = pool() }) end
+function faults.blackout(c, _, pool) return inject(c, "blackout", { on = pool() }) end
+
+function faults.disk_bandwidth(c, _, pool)
+  local m = victim(pool)
+  return m and inject(c, "disk_bandwidth", { on = m, amount = choose { 1 << 18, 1 << 22 } })
+end
+
+-- A disk that fails may lose data, so only one machine's does. Its program may exit, and is then started again.
+local failing_machine
+for _, name in ipairs { "disk_error", "sync_error", "disk_full" } do
+  faults[name] = function(c, _, pool)
+    failing_machine = failing_machine or victim(pool)
+    local m = failing_machine
+    local fault = m and m.alive and inject(c, name, { on = m })
+    return fault and { undo = function()
+      fault:undo()
+      if not m.alive then m:restart() end
+    end }
+  end
+end
+
 function faults.skew(_, _, pool)
   local all = pool()
   if not all[1] then return end
@@ -580,7 +625,7 @@ end
 function faults.membership(c)
   if not random_fault() then return end
   local voters, learners = c:followers(), {}
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.role == "learner" then learners[#learners + 1] = m end
   end
   spawn(function()

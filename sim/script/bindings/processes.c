@@ -171,10 +171,22 @@ int script_cluster_reset(lua_State *lua)
     static const char call[] = "c:reset(a, b)";
     (void)script_cluster_self(lua, "reset");
     struct sim_world *world = world_of(lua, call);
-    sim_machine_number machine = script_check_machine(lua, 2, call);
-    sim_machine_number peer = lua_isnoneornil(lua, 3) ? 0 : script_check_machine(lua, 3, call);
+    struct script_machines machines;
+    struct script_machines peers = {.count = 1}; /* The machine 0 stands for all. */
+    script_check_machines(lua, 2, call, &machines);
+    if (!lua_isnoneornil(lua, 3)) {
+        script_check_machines(lua, 3, call, &peers);
+    }
+
     uint32_t count = 0;
-    script_check_done(lua, call, sim_connections_reset(world, machine, peer, &count));
+    for (uint32_t slot = 0; slot < machines.count * peers.count; slot++) {
+        sim_machine_number machine = machines.items[slot / peers.count];
+        sim_machine_number peer = peers.items[slot % peers.count];
+        uint32_t own_count = 0;
+        const char *refusal = sim_connections_reset(world, machine, peer, &own_count);
+        script_check_done(lua, call, machines.has_site || peers.has_site ? NULL : refusal);
+        count += own_count;
+    }
     lua_pushinteger(lua, count);
     return 1;
 }

@@ -4,6 +4,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/world/faults/record.h"
 #include "sim/world/programs/pods.h"
+#include "sim/world/roster.h"
 
 #include <assert.h>
 
@@ -76,6 +77,42 @@ int script_expect_exit(lua_State *lua)
     lua_pushinteger(lua, sim_fault_incarnation(script_run_check(lua, call)->world, member));
     lua_rawsetp(lua, LUA_REGISTRYINDEX, &removal_keys[member]);
     return 0;
+}
+
+/* Each member's key in the registry, for the id of the cluster that it has left. */
+static const char departure_keys[SIM_MEMBERS_MAX + 1];
+
+int script_note_change(lua_State *lua)
+{
+    const char *call = "a membership change";
+    struct sim_member_view view;
+    sim_machine_number member = script_check_member(lua, 1, call);
+    sim_member_view(script_run_check(lua, call)->world, member, false, &view);
+    if (lua_toboolean(lua, 2)) {
+        lua_pushinteger(lua, (lua_Integer)view.cluster_id);
+    } else {
+        lua_pushnil(lua);
+    }
+    lua_rawsetp(lua, LUA_REGISTRYINDEX, &departure_keys[member]);
+    return 0;
+}
+
+/* The built-in core does not report removals, and a member that is down never learns of its own. */
+bool script_member_is_removed(lua_State *lua, sim_machine_number member)
+{
+    struct sim_world *world = script_run_check(lua, "c:members")->world;
+    if (sim_has_seen_removal(world, member)) {
+        return true;
+    }
+
+    bool has_left = lua_rawgetp(lua, LUA_REGISTRYINDEX, &departure_keys[member]) == LUA_TNUMBER;
+    if (has_left) { /* A restore or a bootstrap may have given it another cluster. */
+        struct sim_member_view view;
+        sim_member_view(world, member, false, &view);
+        has_left = view.cluster_id == 0 || view.cluster_id == (uint64_t)lua_tointeger(lua, -1);
+    }
+    lua_pop(lua, 1);
+    return has_left;
 }
 
 static bool has_exited(struct script_run *run, struct script_wait *wait)

@@ -5,7 +5,7 @@ local require = ...
 local native = require "native"
 local faults, list = native.faults, native.list
 local choose, ipairs, now, random, sleep, spawn = choose, ipairs, now, random, sleep, spawn
-local min, move, random_fault, shuffle = math.min, table.move, random_fault, shuffle
+local min, move, random_fault = math.min, table.move, random_fault
 
 local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
 local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
@@ -26,35 +26,10 @@ local function applications() return move(apps, 1, #apps, 1, {}) end
 local function members() return c:members() end
 
 ---@return (faultline.member|faultline.application)[]
-local function machines() return move(apps, 1, #apps, #c + 1, c:members()) end
+local function machines() return move(apps, 1, #apps, #c + 1, c:members { removed = true }) end
 
--- The kinds that c:nemesis lacks, or injects differently.
+-- The kinds that c:nemesis injects differently.
 local own_faults = {}
-
----@param pool fun(): table[]
----@return table? fault
-function own_faults.loss(_, _, pool)
-  local order, percent = shuffle(pool()), random(5, 50)
-  if not order[2] then return nil end
-  if not random_fault() then return OMITTED end
-  return c:inject("loss", { on = order[1], to = order[2], loss = percent / 100 })
-end
-
----@param pool fun(): table[]
-function own_faults.reset(_, _, pool)
-  local all = pool()
-  local victim = all[1] and choose(all)
-  if victim and random_fault() then c:reset(victim) end
-end
-
----A machine's replies, and all else that it receives, take up to half as long as the fault lasts.
----@type fun(c: faultline.cluster, length: number, pool: fun(): table[]): table?
-function own_faults.late(_, length, pool)
-  local victim, latency = shuffle(pool())[1], random(0.1, 0.5) * length
-  if not victim then return nil end
-  if not random_fault() then return OMITTED end
-  return c:inject("late", { to = victim, latency = latency })
-end
 
 ---An ignored error shows only when the program reads its data again, so every other fault ends with a power loss.
 ---@type fun(c: faultline.cluster, length: number, pool: fun(): table[]): table?

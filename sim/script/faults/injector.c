@@ -4,6 +4,7 @@
 #include "sim/script/arguments.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/deployment/compose.h"
+#include "sim/script/faults/kinds.h"
 #include "sim/script/faults/messages.h"
 #include "sim/script/object.h"
 #include "sim/script/run/inputs.h"
@@ -58,6 +59,26 @@ static int to_list(lua_State *lua)
         lua_rawseti(lua, 1, 1);
     }
     return 1;
+}
+
+/* native.site(value): if it names a site, whether that has other machines than members; otherwise nil. */
+static int has_site_clients(lua_State *lua)
+{
+    if (script_site_at(lua, 1) == 0) {
+        return 0;
+    }
+
+    struct script_machines machines;
+    script_check_machines(lua, 1, call, &machines);
+    lua_pushboolean(lua, machines.count > 0 && machines.items[machines.count - 1] > SIM_MEMBERS_MAX);
+    return 1;
+}
+
+/* native.check_kind(name): raises an error if only the fuzzers take this name. */
+static int check_kind(lua_State *lua)
+{
+    script_fault_refuse_if_only_drawn(lua, 1, call, SIM_BY_NEMESIS);
+    return 0;
 }
 
 /* native.incarnation(machine) */
@@ -118,6 +139,8 @@ void script_injector_push_natives(lua_State *lua)
                                       {"filter_messages", script_call_filter_messages},
                                       {"machine", to_machine},
                                       {"list", to_list},
+                                      {"site", has_site_clients},
+                                      {"check_kind", check_kind},
                                       {"incarnation", get_incarnation},
                                       {"slowdown", get_slowdown},
                                       {"is_another_damaged", is_another_damaged},

@@ -7,6 +7,7 @@ local require = ...
 local native = require "native"
 local cluster = native.cluster_methods
 local fault_kinds, ipairs, offers, pairs, table, type = fault_kinds, ipairs, offers, pairs, table, type
+local sleep, spawn = sleep, spawn
 
 ---@alias injector.machine faultline.member|faultline.application
 
@@ -63,6 +64,8 @@ local function between_machines(method)
   local inject = with_owner(function(c, options) c[method](c, options.on, options.to) end)
   return { required = { "on", "to" }, inject = inject }
 end
+
+local isolate = with_owner(function(c, options) c:isolate(options.on) end)
 
 local configure = with_owner(function(c, options)
   local settings = { latency = options.latency, loss = options.loss, reorder = options.reorder }
@@ -152,6 +155,110 @@ local function slow_down(_, options)
   return function() end_slowdown(slowdown) end
 end
 
+-- --- disks, clocks and timers ---
+
+local STALL_SLICE = 0.25 -- A stall cannot be shortened, so one without an amount is renewed until it is undone.
+
+---@param stall fun(m: injector.machine, length: number)
+---@return fun(c: faultline.cluster, options: table): function
+local function stalling(stall)
+  return function(_, options)
+    local m, is_renewed = native.machine(options.on, "c:inject: on"), options.amount == nil
+    stall(m, options.amount or 2 * STALL_SLICE)
+    if is_renewed then
+      spawn(function()
+        sleep(STALL_SLICE)
+        while is_renewed do
+          stall(m, 2 * STALL_SLICE)
+          sleep(STALL_SLICE)
+        end
+      end)
+    end
+    return function() is_renewed = false end
+  end
+end
+
+---@type table<string, table<any, table[]>> by setting and by its object, the amounts in force, oldest first
+local settings = {}
+
+---The latest amount applies. Its repair returns to the one before, or to the usual one.
+---@type fun(name: string, object: any, amount: any, usual: any, apply: fun(amount: any)): function
+local function push_setting(name, object, amount, usual, apply)
+  settings[name] = settings[name] or {}
+  local layers, layer = settings[name][object] or {}, { amount }
+  settings[name][object] = layers
+  apply(amount)
+  table.insert(layers, layer)
+
+  return function()
+    local place = 1
+    while layers[place] ~= layer do place = place + 1 end
+    table.remove(layers, place)
+    if place > #layers then apply(place > 1 and layers[place - 1][1] or usual) end
+  end
+end
+
+---For each of these settings, 0 is the usual value.
+---@param names string[] of the settings that get the amount
+---@param default? fun(m: injector.machine): number
+---@return fun(c: faultline.cluster, options: table): function
+local function disk_setting(names, default)
+  return function(_, options)
+    local m, repairs = native.machine(options.on, "c:inject: on"), {}
+    for i, name in ipairs(names) do
+      repairs[i] = push_setting(name, m, options.amount or default(m), 0, function(amount)
+        local is_error = name == "write" or name == "sync"
+        m:disk(is_error and { error = { [name] = amount } } or { [name] = amount })
+      end)
+    end
+    return function()
+      for _, repair in ipairs(repairs) do repair() end
+    end
+  end
+end
+
+---@return number
+local function always() return 1 end
+
+---@type fun(m: injector.machine): number
+local function space_used(m) return m.disk_used and m.disk_used > 0 and m.disk_used or 1 end
+
+---@type fun(c: faultline.cluster, options: table): function
+local function jump_clock(_, options)
+  local m = native.machine(options.on, "c:inject: on")
+  m:clock { jump = options.amount }
+  return function() m:clock { jump = -options.amount } end
+end
+
+-- --- several victims ---
+
+---Injects a fault into each machine of a list or member of a site. It is refused only if none takes it.
+---@param inject fun(c: faultline.cluster, options: table, row: table): function|false, string?
+---@return fun(c: faultline.cluster, options: table, row: table): function|false, string?
+local function on_each(inject)
+  return function(c, options, row)
+    local repairs, reason = {}, "there is no victim"
+    for _, item in ipairs(native.list(options.on or c:members())) do
+      local has_clients = native.site(item)
+      for _, m in ipairs(has_clients == nil and { item } or c:members(item)) do
+        local own = {}
+        for key, value in pairs(options) do own[key] = value end
+        own.on = m
+        local repair, refusal = inject(c, own, row)
+        if repair then table.insert(repairs, repair) else reason = refusal end
+      end
+
+      -- A client cannot be taken down, so the site's clients lose their way out.
+      if has_clients and inject == take_down then table.insert(repairs, 1, isolate(c, { on = item })) end
+    end
+
+    if #repairs == 0 then return false, reason end
+    return function()
+      for _, repair in ipairs(repairs) do repair() end
+    end
+  end
+end
+
 -- --- single messages ---
 
 local FILTER = { "on", "to", "type", "where", "times" }
@@ -184,28 +291,64 @@ end
 -- --- c:inject ---
 
 ---@type injector.kind for each row that needs only a victim
-local PLAIN = { required = { "on" }, inject = take_down }
+local PLAIN = { required = { "on" }, inject = on_each(take_down) }
 
----@type table<string, injector.kind>
+---@param part string the kind that hits all members, or those of `on`
+---@return injector.kind
+local function at_once(part)
+  local function inject(c, options) return PLAIN.inject(c, options, rows[part]) end
+  return { required = {}, optional = { "on" }, inject = inject }
+end
+
+---@param inject fun(c: faultline.cluster, options: table): function
+---@param needs_amount? boolean
+---@return injector.kind
+local function with_amount(inject, needs_amount)
+  if needs_amount then return { required = { "on", "amount" }, inject = on_each(inject) } end
+  return { required = { "on" }, optional = { "amount" }, inject = on_each(inject) }
+end
+
+---@type table<string, injector.kind> with the plain ones, each row that c:nemesis takes, except for "membership"
 local KINDS = {
-  isolate = { required = { "on" }, inject = with_owner(function(c, options) c:isolate(options.on) end) },
+  crash_all = at_once("crash"),
+  blackout = at_once("power_off"),
+  slow = { required = { "on", "factor" }, optional = { "stage" }, inject = on_each(slow_down) },
+  stall = with_amount(stalling(function(m, length) m:stall { timer = length } end)),
+  skew = with_amount(jump_clock, true),
+
+  isolate = { required = { "on" }, inject = isolate },
   partition = between_machines("partition"),
   cut = between_machines("cut"),
   delay = between_machines("hold"),
   late = { required = { "latency" }, optional = { "on", "to" }, inject = delay_links },
+  lag = { required = { "on", "latency" }, inject = on_each(function(c, options)
+    local peers = {}
+    for _, m in ipairs(c:members()) do
+      if m ~= native.machine(options.on, "c:inject: on") then table.insert(peers, m) end
+    end
+    return configure(c, { on = peers, to = options.on, latency = options.latency })
+  end) },
   loss = { required = { "loss" }, optional = { "on", "to" }, inject = configure },
   storm = { required = { "latency" }, optional = { "loss", "reorder" }, inject = configure },
-  slow = { required = { "on", "factor" }, optional = { "stage" }, inject = slow_down },
-}
+  mtu = { required = { "amount" }, inject = function(c, options)
+    return push_setting("mtu", c, options.amount, 1500, function(mtu) c:network { mtu = mtu } end)
+  end },
+  reset = { required = { "on" }, optional = { "to" }, inject = function(c, options)
+    c:reset(options.on, options.to)
+    return function() end
+  end },
+  move = { required = { "on" }, inject = function(c, options)
+    local m = native.machine(options.on, "c:inject: on")
+    m:move()
+    return function() c:update_member(m) end
+  end },
 
----@param name string
-local function refuse_kind(name)
-  local names = {}
-  for key, row in pairs(rows) do
-    if KINDS[key] or row.inject then table.insert(names, key) end
-  end
-  native.wrong(name, "c:inject", "one of " .. table.concat(names, ", ") .. ", campaign, drop, duplicate")
-end
+  disk_stall = with_amount(stalling(function(m, length) m:disk { stall = length } end)),
+  disk_bandwidth = with_amount(disk_setting { "bandwidth" }, true),
+  disk_error = with_amount(disk_setting({ "write", "sync" }, always)),
+  sync_error = with_amount(disk_setting({ "sync" }, always)),
+  disk_full = with_amount(disk_setting({ "full" }, space_used)),
+}
 
 ---@param c faultline.cluster
 ---@param name string
@@ -218,8 +361,9 @@ function cluster.inject(c, name, options)
   if message_kind then return filter_messages(message_kind, options) end
 
   local row = row_of("c:inject", name)
+  native.check_kind(name)
   local kind = row.inject and PLAIN or KINDS[row.name]
-  if not kind then refuse_kind(name) end
+  if not kind then native.refuse("c:inject: \"" .. name .. "\" has no undo; call c:add_member or c:remove_member") end
   check_options("c:inject", options, kind.required, kind.optional or {})
 
   local repair, reason = kind.inject(c, options, row)
@@ -277,7 +421,7 @@ function cluster.tolerates(c, name, options)
 
   if offers("native") and not row.native and not options.requested then return false, "it needs the simulation" end
 
-  local excluded = find_excluded(victim and { victim } or c:members(), row.exclusion)
+  local excluded = find_excluded(victim and { victim } or c:members { removed = true }, row.exclusion)
   if excluded then return false, "a label excludes " .. excluded end
 
   if victim and row.damages and native.is_another_damaged(victim) then
@@ -285,7 +429,7 @@ function cluster.tolerates(c, name, options)
   end
 
   local hits_member = not victim
-  for _, m in ipairs(c:members()) do hits_member = hits_member or m == victim end
+  for _, m in ipairs(c:members { removed = true }) do hits_member = hits_member or m == victim end
   local unclaimed = hits_member and not options.requested and find_unclaimed(row, options.bootstrap)
   if unclaimed then return false, "the server does not offer " .. unclaimed end
   return true

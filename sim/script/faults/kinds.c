@@ -128,6 +128,25 @@ void script_fault_push_defaults(lua_State *lua, enum sim_fault_user user)
     }
 }
 
+void script_fault_refuse_if_only_drawn(lua_State *lua, int index, const char *call, enum sim_fault_user user)
+{
+    const char *name = lua_type(lua, index) == LUA_TSTRING ? lua_tostring(lua, index) : "";
+    enum sim_fault_kind kind = sim_fault_kind_named(name, strlen(name), SIM_BY_FUZZERS);
+    if (kind == SIM_KIND_COUNT || (sim_fault_row(kind)->users & user)) {
+        return;
+    }
+
+    const struct sim_fault_row *row = sim_fault_row(kind);
+    if (row->method) {
+        script_error(lua, "%s: only a fuzzer takes \"%s\" by name; call %s:%s%s", call, name,
+                     row->objects & SIM_ON_CLUSTER ? "c" : "m", row->method, row->arguments);
+    }
+    script_error(lua,
+                 "%s: only a fuzzer takes \"%s\" by name, since it consists of several calls; see faultline "
+                 "help faults",
+                 call, name);
+}
+
 /* --- calls --- */
 
 static bool has_object(const struct sim_fault_row *row, const struct script_class *class)

@@ -15,6 +15,10 @@ int script_call_fault_kinds(struct lua_State *lua);
 /* Pushes the list of names that SIM_BY_NEMESIS or SIM_BY_APPLICATIONS draws from by default. */
 void script_fault_push_defaults(struct lua_State *lua, enum sim_fault_user user);
 
+/* Raises an error if the value at `index` names a kind of --faults that this user does not inject. */
+void script_fault_refuse_if_only_drawn(struct lua_State *lua, int index, const char *call,
+                                       enum sim_fault_user user);
+
 /* Does the method inject faults, and not only with a certain option? */
 bool script_fault_always_injects(const struct script_class *class, const char *method);
 /* Can the call whose arguments are on the stack inject this fault? `class` may be NULL. */

@@ -21,8 +21,20 @@ local function bounds_of_one_run(rows)
   return nil
 end
 
+---The file has only the name of a row that is a table.
+---@type fun(grid: table<string, any[]>)
+local function find_rows(grid)
+  for axis, values in pairs(grid) do
+    for _, row in ipairs(values) do
+      if type(row) == "table" and row.name == given.point[axis] then given.point[axis] = row end
+    end
+  end
+end
+
 ---@type fun(original: table): table
 local function narrow(original)
+  if given.point then find_rows(original.grid or {}) end
+
   local options = {}
   for key, value in pairs(original) do
     options[key] = value

@@ -1,16 +1,18 @@
-/* Code from files: only from the scenario's own folder, only as text. */
+/* Code from files: only from the scenario's folder and those above it in its project, and only as text. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/text.h"
 #include "sim/base/used_files.h"
+#include "sim/script/diagnostics/source.h"
 #include "sim/script/file.h"
 #include "sim/script/modules.h"
 #include "sim/script/sandbox/sandbox.h"
-#include "sim/script/diagnostics/source.h"
 #include "sim/script/value.h"
 
 #include <stdio.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
-enum { MODULE_MAX = 200 };
+enum { MODULE_MAX = 200, MODULE_PATH_BYTES = 1024, FOLDERS_ABOVE_MAX = 64 };
 
 static bool is_name_byte(char byte)
 {
@@ -34,30 +36,107 @@ static bool is_module(const char *name)
     return true;
 }
 
-/* "folder/of/the/scenario/" + "a/b" + ".lua" */
-static void module_path(const struct script_sources *sources, const char *name, char *out, size_t size)
+/* A folder is "" or ends with a slash. Its parent keeps the user's spelling, which reports and bundles show. */
+static void go_to_parent(char folder[MODULE_PATH_BYTES])
 {
+    size_t end = strlen(folder);
+    while (end > 1 && folder[end - 2] == '/') {
+        end--;
+    }
+    size_t start = end > 0 ? end - 1 : 0;
+    while (start > 0 && folder[start - 1] != '/') {
+        start--;
+    }
+
+    bool has_name = strspn(folder + start, "./") < strlen(folder + start);
+    if (has_name) {
+        folder[start] = '\0';
+    } else {
+        sim_text_append(folder, MODULE_PATH_BYTES, "../");
+    }
+}
+
+static bool look_up_in(const char *folder, const char *name, struct stat *out)
+{
+    char path[2 * MODULE_PATH_BYTES];
+    (void)snprintf(path, sizeof path, "%s%s", folder, name);
+    return stat(path, out) == 0;
+}
+
+static bool is_same_folder(const char *one, const char *other)
+{
+    struct stat first;
+    struct stat second;
+    return look_up_in(one, ".", &first) && look_up_in(other, ".", &second) && first.st_dev == second.st_dev &&
+           first.st_ino == second.st_ino;
+}
+
+/* How far the project's top lies above a folder. An exported tree or a bundle has no .git, so the current folder
+ * stands for its top. */
+static uint32_t count_folders_above(const char *start)
+{
+    char folder[MODULE_PATH_BYTES];
+    struct stat facts;
+    uint32_t up_to_current = 0;
+    (void)snprintf(folder, sizeof folder, "%s", start);
+    for (uint32_t count = 0; count < FOLDERS_ABOVE_MAX; count++, go_to_parent(folder)) {
+        if (look_up_in(folder, ".git", &facts)) {
+            return count;
+        }
+        if (is_same_folder(folder, "")) {
+            up_to_current = count;
+        }
+        if (is_same_folder(folder, "/")) {
+            break;
+        }
+    }
+    return up_to_current;
+}
+
+/* The nearest file of this module. If there is none, the path is in the scenario's own folder. */
+static bool find_path(const struct script_sources *sources, const char *name, char out[2 * MODULE_PATH_BYTES])
+{
+    char file[MODULE_MAX + sizeof ".lua"];
+    (void)snprintf(file, sizeof file, "%s.lua", name);
+    for (char *dot = file; (dot = strchr(dot, '.')) < file + strlen(name);) {
+        *dot = '/';
+    }
+
+    char folder[MODULE_PATH_BYTES];
+    struct stat facts;
     const char *main = sources->items[0].path;
     const char *slash = strrchr(main, '/');
-    int folder = slash ? (int)(slash - main) + 1 : 0;
-    size_t used = (size_t)snprintf(out, size, "%.*s", folder, main);
-    for (const char *at = name; *at && used + 5 < size; at++) {
-        out[used++] = *at == '.' ? '/' : *at;
+    (void)snprintf(folder, sizeof folder, "%.*s", slash ? (int)(slash - main) + 1 : 0, main);
+    (void)snprintf(out, 2 * MODULE_PATH_BYTES, "%s%s", folder, file);
+    if (look_up_in(folder, file, &facts)) {
+        return true;
     }
-    (void)snprintf(out + used, size - used, ".lua");
+
+    for (uint32_t left = count_folders_above(folder); left > 0; left--) {
+        go_to_parent(folder);
+        if (look_up_in(folder, file, &facts)) {
+            (void)snprintf(out, 2 * MODULE_PATH_BYTES, "%s%s", folder, file);
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Read it unless it is there. NULL: `error` says why not. */
 static struct script_source *add_module(struct script_sources *sources, const char *name,
                                         char error[SCRIPT_TEXT_MAX])
 {
-    char path[1024];
+    char path[2 * MODULE_PATH_BYTES];
     for (uint32_t i = 1; i < sources->count; i++) {
         if (strcmp(sources->items[i].module, name) == 0) {
             return &sources->items[i];
         }
     }
-    module_path(sources, name, path, sizeof path);
+    if (!find_path(sources, name, path)) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX,
+                       "%.900s: no such file, neither there nor further up in the project", path);
+        return NULL;
+    }
     return script_source_add(sources, path, name, error);
 }
 
@@ -120,7 +199,10 @@ static int call_require(lua_State *lua)
 {
     const char *name = script_check_text(lua, 1, "require(name)");
     if (!is_module(name)) {
-        script_error(lua, "require: found \"%.100s\", expected the name of a file in the scenario's folder",
+        script_error(lua,
+                     "require: found \"%.100s\", expected a name such as \"lib.helpers\"; the folders above "
+                     "the scenario "
+                     "are searched without \"..\"",
                      name);
     }
     lua_settop(lua, 1);

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/network/sites.h"
 
+#include "sim/world/client/lease_reader.h"
+#include "sim/world/faults/link_owners.h"
+#include "sim/world/programs/processes.h"
+
 #include <assert.h>
 
 static uint32_t planned_members(const struct sim_site_options *sites)
@@ -47,6 +51,45 @@ const char *sim_site_name(const struct sim_world *world, uint32_t machine)
 {
     const struct sim_site_options *sites = &world->options.sites;
     return sites->count > 0 ? sites->names[world->machines[machine]->site] : NULL;
+}
+
+uint32_t sim_site_of(const struct sim_world *world, sim_machine_number machine)
+{
+    if (sim_is_lease_reader(world, machine) || sim_host_of(world, machine) != machine) {
+        return 0;
+    }
+    return sim_machine_at(world, machine)->site + 1;
+}
+
+sim_machine_number sim_site_next(const struct sim_world *world, uint32_t site, sim_machine_number after)
+{
+    const struct sim_machine *machine = after != 0 ? sim_machine_at(world, after) : NULL;
+    while ((machine = sim_machine_next(world, machine))) {
+        if (sim_site_of(world, machine->number) == site) {
+            return machine->number;
+        }
+    }
+    return 0;
+}
+
+void sim_site_isolate(struct sim_world *world, uint32_t site, sim_machine_number outsider)
+{
+    enum { INSIDE = 1, OUTSIDE = 2 };
+    uint32_t groups[SIM_NUMBER_MAX + 1] = {0};
+    for (const struct sim_machine *machine = NULL; (machine = sim_machine_next(world, machine));) {
+        bool is_inside = machine->number != outsider && sim_site_of(world, machine->number) == site;
+        if (sim_host_of(world, machine->number) == machine->number) {
+            groups[machine->number] = is_inside ? INSIDE : OUTSIDE;
+        }
+    }
+
+    /* Only a partition with an owner keeps the earlier cuts. */
+    uint32_t owner = sim_link_owner_switch(world, SIM_LINK_OWNER_TURNS - site);
+    if (owner != 0) {
+        (void)sim_link_owner_switch(world, owner);
+    }
+    sim_partition(world, groups, SIM_NUMBER_MAX + 1);
+    (void)sim_link_owner_switch(world, owner);
 }
 
 void sim_site_assign(struct sim_machine *machine)

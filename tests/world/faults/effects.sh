@@ -15,7 +15,7 @@ gives 0 ' \?\([0-9]*\) scenarios: \1 held' run "$here/effects.lua" --seeds "$fir
 
 test_case "wrong arguments"
 runs 2 'the name of a fault' 'c:inject("nonsense", {})'
-runs 2 'one of .*crash.*isolate' 'c:inject("clock", {})'
+runs 2 'only a fuzzer takes "dns" by name; call c:dns' 'c:inject("dns", {})'
 runs 2 'a table of options' 'c:inject("hold")'
 runs 2 'found "fast"' 'c:inject("slow", { on = c[1], factor = "fast" })'
 runs 2 'c:inject: type' 'c:inject("drop", { type = {} })'
