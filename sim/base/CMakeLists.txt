@@ -16,6 +16,7 @@ target_sources(faultline_sim PRIVATE
     exhaustion.c
     file_copy.c
     file_guard.c
+    host_image.c
     host_uses.c
     memory.c
     nearest.c

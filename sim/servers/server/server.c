@@ -3,6 +3,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/affinity.h"
+#include "sim/base/host_image.h"
 #include "sim/base/memory.h"
 #include "sim/servers/debug/debug.h"
 #include "sim/servers/server/apps/apps.h"
@@ -183,6 +184,10 @@ static bool prepare_host(struct server *server, char error[SERVER_ERROR_MAX])
     if (options->image && !(server->binaries.image = server_image_open(options->image, cause))) {
         (void)snprintf(error, SERVER_ERROR_MAX, "--image: %.1000s", cause);
         return false;
+    }
+    if (server->binaries.image && sim_host_image_use(server->binaries.image->root)) {
+        image_free(server->binaries.image); /* It replaces the host's folders, and not the machines' root. */
+        server->binaries.image = NULL;
     }
     return true;
 }

@@ -16,6 +16,7 @@ void linux_node_of_file(struct linux_file *file, struct linux_node *node)
 {
     const struct linux_handle *handle = linux_handle_of(file);
     linux_file_path(file, node->path);
+    node->is_of_system = false; /* Opening the file has saved it. */
     (void)snprintf(node->host_path, PATH_MAX, "%s", handle && handle->host_path ? handle->host_path : "");
     node->volume = handle ? handle->volume : &file->kernel->files->root;
     node->file = handle && handle->inode ? handle->inode->file : 0;

@@ -1,5 +1,6 @@
 /* Listing directories, and the working directory. Like ext4, a listing follows a seeded hash of the names. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/host_image.h"
 #include "sim/base/host_uses.h"
 #include "sim/servers/linux/kernel.h"
 
@@ -31,6 +32,9 @@ static void add_mounted(struct linux_handle *handle, const struct linux_mount *m
                     (!mount->is_image || (lstat(host_path, &status) == 0 && S_ISDIR(status.st_mode)));
     if (is_there) {
         sim_host_uses_note(SIM_HOST_LISTING, host_path);
+    }
+    if (is_there && linux_mount_is_of_system(mount)) {
+        sim_host_image_note(SIM_HOST_LISTING, path, host_path);
     }
 
     DIR *directory = is_there ? opendir(host_path) : NULL;

@@ -40,6 +40,9 @@ struct linux_mount {
     bool is_image;
 };
 
+/* Whether an image of the host has the mount's files; see sim/base/host_image.h. */
+bool linux_mount_is_of_system(const struct linux_mount *mount);
+
 struct linux_files {
     struct linux_volume root;
     struct linux_volume data; /* Its disk may be NULL. */
@@ -102,6 +105,7 @@ struct linux_node {
     uint32_t number;     /* Of a pipe, socket or device that was not reached by a path; otherwise 0. */
     uint64_t opened_key; /* The key of the path by which a named pipe or device was opened; otherwise 0. */
     bool is_executable;  /* Its mount is. */
+    bool is_of_system;   /* An image of the host covers its mount. */
     uint32_t mount_link; /* The mode of the second mount through which the path has led, or 0. */
     char path[PATH_MAX]; /* Absolute, without links. */
     char host_path[PATH_MAX];
@@ -185,6 +189,8 @@ int linux_node_target(const struct linux_node *node, const struct linux_process 
                       char target[PATH_MAX]);
 /* Tells the watcher, if the node is a regular file of the host. */
 void linux_node_note_use(const struct linux_node *node);
+/* Copies a host file into the image that --save-image writes, if that covers it. */
+void linux_node_save_content(const struct linux_node *node);
 /* Without faults. These return a count or -errno. */
 int64_t linux_node_read(const struct linux_node *node, uint64_t offset, void *bytes, size_t size);
 int64_t linux_host_read(const char *host_path, uint64_t offset, void *bytes, size_t size);

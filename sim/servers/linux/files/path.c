@@ -13,6 +13,7 @@
 #include "sim/servers/linux/kernel.h"
 
 #include "core/base/hash.h"
+#include "sim/base/host_image.h"
 #include "sim/base/host_uses.h"
 
 #include <unistd.h>
@@ -32,16 +33,29 @@ static bool has_only_folders(char *host_path, size_t root_length)
     return is_folder;
 }
 
+bool linux_mount_is_of_system(const struct linux_mount *mount)
+{
+    return !mount->is_image && sim_host_image_covers(mount->path, mount->host_path);
+}
+
 bool linux_mount_translate(const struct linux_mount *mount, const char *path, char host_path[PATH_MAX])
 {
     const char *rest = linux_path_after(path, mount->path);
-    if (!rest || snprintf(host_path, PATH_MAX, "%s%s", mount->host_path, rest) >= PATH_MAX) {
+    if (!rest) {
+        return false;
+    }
+
+    bool is_replaced = sim_host_image_folder() && linux_mount_is_of_system(mount);
+    const char *root = is_replaced ? sim_host_image_folder() : mount->host_path;
+    if (snprintf(host_path, PATH_MAX, "%s%s", root, is_replaced ? path : rest) >= PATH_MAX) {
         return false;
     }
 
     sim_host_uses_note(SIM_HOST_LOOKUP, host_path);
-    return !mount->is_image ||
-           (!linux_proc_covers(path) && has_only_folders(host_path, strlen(mount->host_path)));
+    if (mount->is_image && linux_proc_covers(path)) {
+        return false;
+    }
+    return !(mount->is_image || is_replaced) || has_only_folders(host_path, strlen(root));
 }
 
 const char *linux_node_name(const struct linux_node *node)
@@ -68,6 +82,10 @@ static bool look_on_host(const struct linux_mount *mount, struct linux_node *nod
     }
     node->size = S_ISDIR(status.st_mode) ? 0 : (uint64_t)status.st_size;
     node->is_executable = mount->is_executable;
+    node->is_of_system = linux_mount_is_of_system(mount);
+    if (node->is_of_system) { /* The top of a mount is saved as what it leads to. */
+        sim_host_image_note(flags == 0 ? SIM_HOST_CONTENT : SIM_HOST_LOOKUP, node->path, node->host_path);
+    }
     return true;
 }
 
@@ -78,6 +96,7 @@ void linux_lookup(struct linux_kernel *kernel, struct linux_node *node)
     node->mode = 0;
     node->size = 0;
     node->is_executable = false;
+    node->is_of_system = false;
     node->number = 0;
     node->opened_key = 0;
     node->mount_link = 0;
@@ -145,6 +164,13 @@ void linux_emulated_kernel_watch_files(struct linux_kernel *kernel, linux_file_w
     files->watch_context = context;
 }
 
+void linux_node_save_content(const struct linux_node *node)
+{
+    if (node->is_of_system) {
+        sim_host_image_note(SIM_HOST_CONTENT, node->path, node->host_path);
+    }
+}
+
 void linux_node_note_use(const struct linux_node *node)
 {
     const struct linux_files *files = node->volume->kernel->files;
@@ -153,6 +179,7 @@ void linux_node_note_use(const struct linux_node *node)
     }
 
     sim_host_uses_note(SIM_HOST_CONTENT, node->host_path);
+    linux_node_save_content(node);
     if (files->watch) {
         files->watch(files->watch_context, node->path, node->host_path);
     }

@@ -22,6 +22,7 @@ int linux_executable_read(struct linux_kernel *kernel, struct linux_executable *
 {
     struct linux_object *program = &executable->program;
     struct linux_object *interpreter = &executable->interpreter;
+    linux_node_save_content(&program->node);
     if (!linux_elf_read(&program->elf, program->node.host_path, program->node.path, error)) {
         return -ENOEXEC;
     }

@@ -2,6 +2,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/servers/server/host/binaries.h"
 
+#include "sim/base/host_image.h"
 #include "sim/base/text.h"
 #include "sim/servers/server/driver.h"
 #include "sim/servers/server/host/cache.h"
@@ -90,10 +91,24 @@ static bool locate_on_host(const struct server_binaries *binaries, const struct 
     return true;
 }
 
+/* A Lua driver places its programs by their paths on the host, so an image replaces only their content. */
+static bool find_in_host_image(const struct server_binaries *binaries, const char *name,
+                               char out[SERVER_PATH_MAX])
+{
+    const char *folder = sim_host_image_folder();
+    return folder && !binaries->runs_scripts &&
+           snprintf(out, SERVER_PATH_MAX, "%s/opt/bin/%s", folder, name) < SERVER_PATH_MAX &&
+           access(out, X_OK) == 0;
+}
+
 bool server_binaries_add(struct server_binaries *binaries, const struct server_driver *driver,
                          const char *name, const char *path, char error[SERVER_ERROR_MAX])
 {
     char release[SERVER_PATH_MAX];
+    char saved[SERVER_PATH_MAX];
+    if (find_in_host_image(binaries, name, saved)) {
+        path = saved;
+    }
     if (binaries->products->is_release(path) && access(path, F_OK) != 0) {
         if (!binaries->products->find_release(path, release, error)) {
             return false;
@@ -116,6 +131,9 @@ bool server_binaries_add(struct server_binaries *binaries, const struct server_d
     if (!(binaries->image && server_image_find(binaries->image, path, binary)) &&
         !locate_on_host(binaries, driver, path, binary, error)) {
         return false;
+    }
+    if (!binaries->runs_scripts) { /* A scenario may ask whether there is a tool, and never start it. */
+        sim_host_image_note(SIM_HOST_CONTENT, binary->path, binary->host_path);
     }
     binary->is_tool = is_tool(driver, name);
     binaries->count++;
@@ -200,6 +218,9 @@ static bool find(const struct server_binaries *binaries, const struct server_dri
     char path[80];
     if (binaries->image) {
         return find_in_image(binaries->image, name, out);
+    }
+    if (sim_host_image_folder() && !binaries->runs_scripts) {
+        return find_in_host_image(binaries, name, out);
     }
     (void)snprintf(path, sizeof path, "usr/bin/%s", name);
     return server_find_unpacked(driver->name, path, out) || server_find_on_path(name, out);

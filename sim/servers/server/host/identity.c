@@ -3,6 +3,7 @@
 #include "sim/servers/server/host/identity.h"
 
 #include "core/base/hash.h"
+#include "sim/base/host_image.h"
 #include "sim/base/text.h"
 #include "sim/servers/server/driver.h"
 #include "sim/servers/server/host/images.h"
@@ -120,13 +121,18 @@ void server_identity_add(struct server_binaries *binaries, const char *descripti
     add_identity(binaries, description, label, hash);
 }
 
-static bool is_program(const struct server_binaries *binaries, const char *host_path)
+/* An image of the host supplies a program's content under the program's own path. */
+static bool is_program(const struct server_binaries *binaries, const struct server_input *input)
 {
-    uint32_t i = 0;
-    while (i < binaries->count && strcmp(binaries->items[i].host_path, host_path) != 0) {
-        i++;
+    for (const struct server_binary *binary = binaries->items; binary < binaries->items + binaries->count;
+         binary++) {
+        bool is_at_its_path =
+            strcmp(input->name, binary->path) == 0 || strcmp(input->name, binary->host_path) == 0;
+        if (strcmp(input->host_path, binary->host_path) == 0 || (sim_host_image_folder() && is_at_its_path)) {
+            return true;
+        }
     }
-    return i < binaries->count;
+    return false;
 }
 
 void server_identity_add_root(struct server_binaries *binaries)
@@ -144,7 +150,7 @@ void server_identity_add_root(struct server_binaries *binaries)
     for (uint32_t place = 1; place <= binaries->inputs->used_count; place++) {
         const struct server_input *input = server_input_at(binaries->inputs, place);
         size_t used = strlen(names);
-        if (input->host_path && !is_program(binaries, input->host_path)) {
+        if (input->host_path && !is_program(binaries, input)) {
             const char *name = strrchr(input->name, '/') + 1;
             base_sha256_put(&sha, (struct base_bytes){(const uint8_t *)&input->hash, sizeof input->hash});
             if (count++ < NAMED_FILES_MAX) {
