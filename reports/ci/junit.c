@@ -9,9 +9,10 @@
 #include "reports/xml.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/exhaust/plan.h"
-#include "sim/campaign/limits.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/limits.h"
 #include "sim/campaign/modes/advice.h"
+#include "sim/campaign/not_run.h"
 #include "sim/campaign/verdicts/command_reasons.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/verdict.h"
@@ -51,9 +52,45 @@ static void count_property(struct report_xml *writer, const char *name, uint64_t
     property(writer, name, text);
 }
 
+/* Jenkins reads only the first failure of a case, so that one ends with all else that the scenario has violated. */
+static void write_other_findings(struct report_xml *writer, const struct campaign *campaign,
+                                 const struct campaign_tally *tally, const struct campaign_failure *first)
+{
+    for (const struct campaign_failure *other = first + 1; other < tally->failures + tally->failure_count;
+         other++) {
+        if (other->kind == CAMPAIGN_VIOLATED && other->is_first) {
+            char *story = report_text_story(campaign, tally, other);
+            report_xml_text(writer, "\nanother finding:\n");
+            report_xml_text(writer, story);
+            free(story);
+        }
+    }
+}
+
+static void write_reason_as_text(struct report_xml *writer, const struct campaign_verdict_reason *reason)
+{
+    report_xml_text(writer, "\n");
+    report_xml_text(writer, campaign_reason_label(reason));
+    report_xml_text(writer, ": ");
+    report_xml_text(writer, reason->sentence);
+}
+
+/* `shown` may be NULL. */
+static void write_unmet_requirements(struct report_xml *writer, const struct campaign_tally *tally,
+                                     const struct campaign_verdict_reason *shown)
+{
+    for (const struct campaign_verdict_reason *reason = NULL;
+         campaign_reasons_next(tally->reasons, &reason);) {
+        if (reason != shown && !reason->failure && reason->verdict == CAMPAIGN_VERDICT_VIOLATED) {
+            write_reason_as_text(writer, reason);
+        }
+    }
+}
+
 /* A finding about the cluster is a failure; a run that could not be judged an error. */
 static void write_failure(struct report_xml *writer, const struct campaign *campaign,
-                          const struct campaign_tally *tally, const struct campaign_failure *failure)
+                          const struct campaign_tally *tally, const struct campaign_failure *failure,
+                          bool is_first)
 {
     bool is_finding = failure->kind == CAMPAIGN_VIOLATED;
     char *what = report_text_failure(failure);
@@ -63,6 +100,10 @@ static void write_failure(struct report_xml *writer, const struct campaign *camp
     report_xml_attribute(writer, "type",
                          is_finding ? check_info(failure->judge)->name : report_text_kind(failure->kind));
     report_xml_text(writer, text);
+    if (is_first && is_finding) {
+        write_other_findings(writer, campaign, tally, failure);
+        write_unmet_requirements(writer, tally, NULL);
+    }
     report_xml_close(writer);
     free(text);
     free(what);
@@ -70,7 +111,8 @@ static void write_failure(struct report_xml *writer, const struct campaign *camp
 
 /* A reason that belongs to no single run. */
 static void write_reason(struct report_xml *writer, const struct campaign *campaign,
-                         const struct campaign_tally *tally, const struct campaign_verdict_reason *reason)
+                         const struct campaign_tally *tally, const struct campaign_verdict_reason *reason,
+                         bool is_first)
 {
     bool is_unmet = reason->verdict == CAMPAIGN_VERDICT_VIOLATED;
     report_xml_open(writer, is_unmet ? "failure" : "error");
@@ -83,15 +125,10 @@ static void write_reason(struct report_xml *writer, const struct campaign *campa
         report_xml_text(writer, "\n");
     }
     free(replay);
+    if (is_first && is_unmet) {
+        write_unmet_requirements(writer, tally, reason);
+    }
     report_xml_close(writer);
-}
-
-static void write_reason_as_text(struct report_xml *writer, const struct campaign_verdict_reason *reason)
-{
-    report_xml_text(writer, "\n");
-    report_xml_text(writer, campaign_reason_label(reason));
-    report_xml_text(writer, ": ");
-    report_xml_text(writer, reason->sentence);
 }
 
 /* How many seeds, and what they measured. */
@@ -193,20 +230,23 @@ static void write_case(struct report_xml *writer, const struct campaign *campaig
         report_xml_open(writer, "skipped");
         if (campaign_is_untested(tally)) {
             report_xml_attribute(writer, "message", "not tested");
+        } else if (campaign_why_not_run(tally)) {
+            report_xml_attribute(writer, "message", campaign_why_not_run(tally));
         }
         report_xml_close(writer);
     }
+    size_t written_count = 0;
     for (size_t i = 0; i < tally->failure_count; i++) {
         if (tally->failures[i].kind == CAMPAIGN_VIOLATED ||
             (tally->failures[i].kind != CAMPAIGN_SHOWN && !is_failed(tally))) {
-            write_failure(writer, campaign, tally, &tally->failures[i]);
+            write_failure(writer, campaign, tally, &tally->failures[i], written_count++ == 0);
         }
     }
     for (const struct campaign_verdict_reason *reason = NULL; campaign_reasons_next(tally->reasons, &reason);) {
         bool is_element = is_failed(tally) ? reason->verdict == CAMPAIGN_VERDICT_VIOLATED : campaign_reason_fails(reason);
         bool is_gap = reason->kind == CAMPAIGN_REASON_MISSING_SEEDS && is_cut_short(tally);
         if ((is_element && !reason->failure) || is_gap) {
-            write_reason(writer, campaign, tally, reason);
+            write_reason(writer, campaign, tally, reason, written_count++ == 0);
         }
     }
     report_xml_open(writer, "system-out");

@@ -7,6 +7,7 @@
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/limits.h"
 #include "sim/campaign/verdicts/command_reasons.h"
+#include "sim/campaign/not_run.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/verdict.h"
 
@@ -152,9 +153,11 @@ void report_tap(const struct campaign *campaign, FILE *out)
         if (is_good && tally->known == 0 && campaign_is_untested(tally)) {
             fputs(" # SKIP not tested", out);
         }
-        fprintf(out, "%s\n", is_foreign   ? " # SKIP does not apply to this core"
-                              : is_skipped ? " # SKIP not run"
-                                           : "");
+        if (is_skipped) {
+            fputs(" # SKIP not run: ", out);
+            print_description(out, campaign_why_not_run(tally));
+        }
+        fputc('\n', out);
         if (!is_good) {
             print_failure(out, campaign, tally);
         }

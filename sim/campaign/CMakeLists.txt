@@ -50,6 +50,7 @@ target_sources(faultline_sim PRIVATE
     modes/table.c
     names.c
     next_steps.c
+    not_run.c
     night/remembered.c
     night/renewal.c
     night/retries.c

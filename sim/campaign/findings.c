@@ -346,11 +346,7 @@ uint64_t *campaign_failed_seeds(const struct campaign *campaign, size_t *count)
 
     for (const struct campaign_tally *tally = campaign->tallies;
          tally < campaign->tallies + campaign->tally_count; tally++) {
-        for (size_t i = 0; i < tally->failed_seed_count; i++) {
-            add_seed(&seeds, count, exhaust_seed_of(tally->scenario, tally->failed_seeds[i]));
-        }
-        for (size_t i = 0; i < tally->unsettled_count && i < CAMPAIGN_SEEDS_MAX;
-             i++) { /* Some broke only a bound. */
+        for (size_t i = 0; i < tally->unsettled_count && i < CAMPAIGN_SEEDS_MAX; i++) {
             add_seed(&seeds, count, exhaust_seed_of(tally->scenario, tally->unsettled_runs[i]));
         }
     }

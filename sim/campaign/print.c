@@ -23,6 +23,7 @@
 #include "sim/campaign/modes/observed.h"
 #include "sim/campaign/modes/print.h"
 #include "sim/campaign/next_steps.h"
+#include "sim/campaign/not_run.h"
 #include "sim/campaign/posix_findings.h"
 #include "sim/campaign/recordings.h"
 #include "sim/campaign/recoveries.h"
@@ -424,17 +425,25 @@ static void print_counts(FILE *out, const struct campaign_tally *tally, bool is_
     fputc(')', out);
 }
 
+bool campaign_has_row(const struct campaign_printer *printer, const struct campaign *campaign,
+                      const struct campaign_tally *tally)
+{
+    enum campaign_verdict verdict = campaign_verdict_of(tally);
+    bool is_fine = verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_KNOWN;
+    if ((printer->volume == CAMPAIGN_QUIET && is_fine) ||
+        (printer->is_brief && (is_fine || verdict == CAMPAIGN_VERDICT_NOT_FIT))) {
+        return false;
+    }
+    return campaign_is_loud(printer) || !campaign_short_omits(printer, campaign, tally);
+}
+
 void campaign_print_scenario(struct campaign_printer *printer, const struct campaign *campaign,
                              const struct campaign_tally *tally)
 {
     FILE *out = printer->out;
     enum campaign_verdict verdict = campaign_verdict_of(tally);
     bool is_fine = verdict == CAMPAIGN_VERDICT_HELD || verdict == CAMPAIGN_VERDICT_KNOWN;
-    if ((printer->volume == CAMPAIGN_QUIET && is_fine) ||
-        (printer->is_brief && (is_fine || verdict == CAMPAIGN_VERDICT_NOT_FIT))) {
-        return;
-    }
-    if (!campaign_is_loud(printer) && campaign_short_omits(printer, campaign, tally)) {
+    if (!campaign_has_row(printer, campaign, tally)) {
         return;
     }
     if (!campaign_is_loud(printer) && campaign_is_lock_row(tally) && tally->violated > 0) {
@@ -640,7 +649,7 @@ void campaign_print_sum_line(FILE *out, const struct campaign *campaign)
         fprintf(out, ", %zu not run", idle);
     }
     if (foreign > 0) {
-        fprintf(out, ", %zu that do not apply to this core", foreign);
+        fprintf(out, ", %zu that %s not apply", foreign, foreign == 1 ? "does" : "do");
     }
     fprintf(out, " (%" PRIu64 " run%s", campaign->tallied, campaign->tallied == 1 ? "" : "s");
     if (campaign_known_runs(campaign) > 0) {
@@ -702,6 +711,7 @@ void campaign_print_sum(struct campaign_printer *printer, const struct campaign 
     }
     campaign_print_timeouts(out, campaign);
     print_reservations(out, campaign);
+    campaign_not_run_print(out, campaign, printer);
     campaign_print_sum_line(out, campaign);
     (void)fflush(out);
 }

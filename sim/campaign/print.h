@@ -38,6 +38,9 @@ bool campaign_wants_colour(FILE *out);
 void campaign_print_verdict(const struct campaign_printer *printer, enum campaign_verdict verdict);
 /* The same, with the word padded to `columns`. */
 void campaign_print_verdict_in(const struct campaign_printer *printer, enum campaign_verdict verdict, int columns);
+/* Whether campaign_print_scenario shows the scenario in this layout. */
+bool campaign_has_row(const struct campaign_printer *printer, const struct campaign *campaign,
+                      const struct campaign_tally *tally);
 void campaign_print_scenario(struct campaign_printer *printer, const struct campaign *campaign,
                              const struct campaign_tally *tally);
 void campaign_print_sum(struct campaign_printer *printer, const struct campaign *campaign);

@@ -68,16 +68,29 @@ static bool matches(enum selector selector, const char *value, const struct scri
     return false;
 }
 
+/* The tag that a value of `--tag -NAME` excludes, or NULL. */
+static const char *excluded_tag(enum selector selector, const char *value)
+{
+    return selector == BY_TAG ? sim_after_prefix(value, "-") : NULL;
+}
+
 static bool is_selected_by(enum selector selector, const struct script_scenario *scenario,
                            const struct script_scenario *whole, const struct campaign_plan_options *options)
 {
+    bool needs_match = false;
+    bool has_match = false;
     const char *value;
     for (size_t slot = 0; (value = value_at(options, selector, slot)); slot++) {
-        if (matches(selector, value, scenario, whole)) {
-            return true;
+        const char *excluded = excluded_tag(selector, value);
+        if (excluded && campaign_scenario_has_tag(scenario, excluded)) {
+            return false;
+        }
+        if (!excluded) {
+            needs_match = true;
+            has_match |= matches(selector, value, scenario, whole);
         }
     }
-    return !value_at(options, selector, 0);
+    return has_match || !needs_match;
 }
 
 bool campaign_selects(const struct script_scenario *scenario, const struct script_scenario *whole,
@@ -123,7 +136,7 @@ bool campaign_selectors_match(const struct campaign_plan *plan, const struct cam
     for (enum selector selector = 0; selector < SELECTOR_COUNT; selector++) {
         const char *value;
         for (size_t slot = 0; (value = value_at(options, selector, slot)); slot++) {
-            if (!matches_unit(selector, value, plan)) {
+            if (!excluded_tag(selector, value) && !matches_unit(selector, value, plan)) {
                 (void)snprintf(error, SCRIPT_TEXT_MAX, "%s: no scenario matches \"%s\"", names[selector],
                                value);
                 return false;

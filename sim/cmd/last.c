@@ -27,18 +27,29 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { FOLDERS_MAX = 1000, HASH_TEXT_BYTES = 18 };
+enum { HASH_TEXT_BYTES = 18 };
 
 static const char format[] = "faultline last 1";
 
 static bool is_used;
 static bool is_varied; /* By the options beside `last`. */
 
-static bool find_record(const char *folder, char path[SERVER_PATH_MAX])
+static bool find_in_part(const char *part, const char *folder, char path[SERVER_PATH_MAX])
 {
     char name[32];
     (void)snprintf(name, sizeof name, "%016" PRIx64, base_hash_bytes(0, base_bytes_of(folder)));
-    return server_cache_path("last/", name, path);
+    return server_cache_path(part, name, path);
+}
+
+static bool find_record(const char *folder, char path[SERVER_PATH_MAX])
+{
+    return find_in_part("last/", folder, path);
+}
+
+bool cmd_last_path(const char *part, char path[SERVER_PATH_MAX])
+{
+    char folder[SERVER_PATH_MAX];
+    return getcwd(folder, sizeof folder) && find_in_part(part, folder, path);
 }
 
 static void hash_text(const char *path, char out[HASH_TEXT_BYTES])
@@ -140,7 +151,7 @@ bool cmd_last_remember(const struct cmd_failure *failure)
         *strrchr(folder, '/') = '\0';
         (void)store(folder, &pairs);
     }
-    server_cache_prune("last/", FOLDERS_MAX);
+    server_cache_prune("last/", CMD_LAST_FOLDERS_MAX);
     server_arguments_release(&pairs);
     return is_stored;
 }
@@ -166,9 +177,8 @@ static struct cmd_failure choose(const struct campaign *campaign, size_t tally_c
 
 static void forget(void)
 {
-    char folder[SERVER_PATH_MAX];
     char path[SERVER_PATH_MAX];
-    if (getcwd(folder, sizeof folder) && find_record(folder, path)) {
+    if (cmd_last_path("last/", path)) {
         (void)unlink(path);
     }
 }

@@ -5,6 +5,9 @@
 
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/command.h"
+#include "sim/servers/server/host/binaries.h"
+
+enum { CMD_LAST_FOLDERS_MAX = 1000 }; /* The cache keeps the records of so many. */
 
 struct cmd_failure {
     const struct campaign_plan_options *plan;
@@ -23,6 +26,9 @@ const struct campaign_failure *cmd_last_remember_campaign(const struct campaign 
 /* The same as soon as a scenario has ended, if the failure is one of its own, and no later scenario can replace it. */
 const struct campaign_failure *cmd_last_remember_scenario(const struct campaign *campaign,
                                                           const struct campaign_tally *tally);
+
+/* The file of the current folder in a part of the cache. */
+bool cmd_last_path(const char *part, char path[SERVER_PATH_MAX]);
 
 /* Replaces a PATH of `last` by the stored command's words, and merges the command's own with them. Returns false after
  * printing an error. */

@@ -46,7 +46,7 @@ const struct cmd cmd_all[] = {
      "DRIVER.lua|NAME [options], --new [FILE.lua|FOLDER], or --get NAME[@VERSION]", .example = "--get etcd"},
     {"core", "test an external core's adapter, or generate a skeleton", cmd_core,
      "FILE|exec:COMMAND [options], or --new FOLDER", .example = "--new mine --language rust"},
-    {"report", "generate reports from results, or compare systems", cmd_report, "DB… -o F.html",
+    {"report", "generate reports from results, or compare systems", cmd_report, "DB… [-o F.html]",
      "results.db -o report.html", .task = "Share results"},
     {"merge", "combine the results files of several shards", cmd_merge, "DB… -o DB",
      .example = "1.db 2.db -o all.db"},

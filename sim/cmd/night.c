@@ -3,17 +3,26 @@
 #include "sim/cmd/night.h"
 
 #include "reports/db/db_load.h"
+#include "reports/db/db_lock.h"
 #include "reports/stored_gates.h"
 #include "reports/write_error.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/night/renewal.h"
 #include "sim/cmd/cmd.h"
+#include "sim/cmd/last.h"
+#include "sim/servers/server/host/cache.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
+
+#define LAST_FAILURES_PART "failed/"
+
+enum { LOCK_RETRY_NS = 5000000 };
 
 void cmd_night_take_options(struct cmd_night *night, const struct campaign_command *command)
 {
@@ -25,6 +34,121 @@ void cmd_night_take_options(struct cmd_night *night, const struct campaign_comma
             campaign_command_add_word(&night->options, word->option, word->value);
         }
     }
+}
+
+/* --- updating a file --- */
+
+static void add_all(struct campaign_remembered_list *list, const struct campaign_remembered_list *more)
+{
+    for (size_t slot = 0; slot < more->count; slot++) {
+        campaign_remembered_add(list, more->items[slot]);
+    }
+}
+
+static bool wait_for_lock(struct report_db_lock *lock, const char *path)
+{
+    char error[REPORT_TEXT_MAX];
+    while (!report_db_lock_take(lock, path, error)) {
+        if (errno != EBUSY) {
+            return false;
+        }
+        (void)nanosleep(&(struct timespec){.tv_nsec = LOCK_RETRY_NS}, NULL);
+    }
+    return true;
+}
+
+/* Writes the list, and what other commands have added to the file since it held `before`, which is sorted. Releases the
+ * list. On failure, errno has the cause. */
+static bool update_memory(struct campaign_remembered_list *list,
+                          const struct campaign_remembered_list *before, const char *path)
+{
+    char ignored[SCRIPT_TEXT_MAX];
+    struct report_db_lock lock = {0};
+    struct campaign_remembered_list present = {0};
+    bool is_written = wait_for_lock(&lock, path);
+    if (is_written) {
+        (void)campaign_remembered_read(&present, path, ignored); /* It may not exist yet. */
+        for (size_t slot = 0; slot < present.count; slot++) {
+            if (!campaign_remembered_has(before, &present.items[slot])) {
+                campaign_remembered_add(list, present.items[slot]);
+            }
+        }
+        campaign_remembered_sort(list);
+        is_written = campaign_remembered_write(list, path);
+    }
+
+    int cause = errno;
+    report_db_lock_release(&lock);
+    campaign_remembered_release(&present);
+    campaign_remembered_release(list);
+    errno = cause;
+    return is_written;
+}
+
+/* --- the last failures --- */
+
+static bool is_last(const struct campaign_word *word)
+{
+    return campaign_word_is(word, OPTION_RETRY) && strcmp(word->value, "last") == 0;
+}
+
+bool cmd_night_retries_last(const struct cmd_night *night)
+{
+    for (size_t slot = 0; slot < night->options.count; slot++) {
+        if (is_last(&night->options.words[slot])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The failures of files that have been deleted since are left out. */
+static void read_last(struct campaign_remembered_list *list)
+{
+    char path[SERVER_PATH_MAX];
+    char ignored[SCRIPT_TEXT_MAX];
+    struct campaign_remembered_list all = {0};
+    if (cmd_last_path(LAST_FAILURES_PART, path)) {
+        (void)campaign_remembered_read(&all, path, ignored); /* Nothing may have failed yet. */
+    }
+
+    for (size_t slot = 0; slot < all.count; slot++) {
+        if (access(all.items[slot].file, F_OK) == 0) {
+            campaign_remembered_add(list, all.items[slot]);
+        }
+    }
+    campaign_remembered_sort(list);
+    campaign_remembered_release(&all);
+}
+
+void cmd_night_add_last_files(struct cmd_night *night, struct cmd_line *line)
+{
+    assert(line->word_count == 0);
+    read_last(&night->last);
+    line->words = sim_resize(line->words, (night->last.count + 1) * sizeof line->words[0]);
+    for (size_t slot = 0; slot < night->last.count; slot++) {
+        const char *file = night->last.items[slot].file;
+        if (slot == 0 || strcmp(file, night->last.items[slot - 1].file) != 0) {
+            line->words[line->word_count++] = file;
+        }
+    }
+}
+
+void cmd_night_note_last(const struct campaign *campaign)
+{
+    char path[SERVER_PATH_MAX];
+    struct campaign_remembered_list before = {0};
+    struct campaign_remembered_list list = {0};
+    read_last(&before);
+    campaign_remember_last(&list, &before, campaign);
+
+    if (before.count + list.count > 0 && cmd_last_path(LAST_FAILURES_PART, path) &&
+        (access(path, F_OK) == 0 || server_cache_write(path, base_bytes_of(""), 0600))) {
+        (void)update_memory(&list, &before, path);
+        server_cache_prune(LAST_FAILURES_PART, CMD_LAST_FOLDERS_MAX);
+    }
+    campaign_remembered_release(&list);
+    campaign_remembered_release(&before);
 }
 
 /* --- reading --- */
@@ -92,7 +216,12 @@ int cmd_night_read(struct cmd_night *night, const char *command)
     for (size_t slot = 0; slot < night->options.count; slot++) {
         const struct campaign_word *word = &night->options.words[slot];
         bool is_good = true;
-        if (campaign_word_is(word, OPTION_RETRY) && is_database(word->value)) {
+        if (is_last(word)) {
+            (void)snprintf(error, sizeof error, "found last, which only run takes");
+            is_good = strcmp(command, "run") == 0;
+            read_last(&night->before);
+            night->before.is_whole_campaign = true;
+        } else if (campaign_word_is(word, OPTION_RETRY) && is_database(word->value)) {
             is_good = read_results(&night->before, word->value, error);
         } else if (campaign_word_is(word, OPTION_RETRY) ||
                    (word->value == memory && (access(memory, F_OK) == 0 || errno != ENOENT))) {
@@ -111,29 +240,13 @@ int cmd_night_read(struct cmd_night *night, const char *command)
     }
 
     make_folder_of(memory);
-    return campaign_remembered_write(&night->before, memory) ? CMD_HELD
-                                                             : report_write_error(command, memory, errno);
+    struct campaign_remembered_list list = {0};
+    add_all(&list, &night->before);
+    return update_memory(&list, &night->before, memory) ? CMD_HELD
+                                                        : report_write_error(command, memory, errno);
 }
 
 /* --- writing --- */
-
-static void add_all(struct campaign_remembered_list *list, const struct campaign_remembered_list *more)
-{
-    for (size_t slot = 0; slot < more->count; slot++) {
-        campaign_remembered_add(list, more->items[slot]);
-    }
-}
-
-/* Releases the list. On failure, errno has the cause. */
-static bool write_memory(struct campaign_remembered_list *list, const char *path)
-{
-    campaign_remembered_sort(list);
-    bool is_written = campaign_remembered_write(list, path);
-    int cause = errno;
-    campaign_remembered_release(list);
-    errno = cause;
-    return is_written;
-}
 
 void cmd_night_keep(struct cmd_night *night, const struct campaign *campaign)
 {
@@ -149,7 +262,8 @@ void cmd_night_keep(struct cmd_night *night, const struct campaign *campaign)
     struct campaign_remembered_list list = {0};
     add_all(&list, &night->before);
     campaign_remember_runs(&list, campaign);
-    (void)write_memory(&list, memory); /* The end of the campaign tries again, and reports a failure. */
+    /* The end of the campaign tries again, and reports a failure. */
+    (void)update_memory(&list, &night->before, memory);
     night->kept_count = failed_count;
 }
 
@@ -181,8 +295,9 @@ bool cmd_night_renew(const struct cmd_night *night, const struct campaign *campa
     }
     campaign_remember_runs(&list, campaign);
     campaign_remember_samples(&list, campaign);
+    campaign_remember_accepted(&list, campaign);
 
-    bool is_written = write_memory(&list, memory);
+    bool is_written = update_memory(&list, &night->before, memory);
     if (!is_written) {
         (void)report_write_error(night->options.name, memory, errno);
     }
@@ -193,4 +308,5 @@ void cmd_night_release(struct cmd_night *night)
 {
     campaign_command_release(&night->options);
     campaign_remembered_release(&night->before);
+    campaign_remembered_release(&night->last);
 }

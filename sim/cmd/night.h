@@ -1,7 +1,10 @@
 /* The files of --memory and --retry. sim/campaign/night decides what they hold.
  *
  * A command reads them before its campaign, adds each failure while it runs, and rewrites the memory at its end. Only
- * that last step removes entries, so a campaign that is killed forgets nothing. */
+ * that last step removes entries, so a campaign that is killed forgets nothing. Each write takes a lock and reads the file
+ * again, so commands that share a memory keep each other's entries.
+ *
+ * `run` also keeps a memory for its folder in the user's cache, which `--retry last` reads. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CMD_NIGHT_H
 #define SIM_CMD_NIGHT_H
@@ -10,10 +13,13 @@
 #include "sim/campaign/command.h"
 #include "sim/campaign/night/remembered.h"
 
+struct cmd_line;
+
 /* Zero-initialise. */
 struct cmd_night {
     struct campaign_command options; /* Only those two. */
     struct campaign_remembered_list before;
+    struct campaign_remembered_list last; /* Owns the paths of cmd_night_add_last_files. */
     size_t kept_count; /* The number of the campaign's failed runs that the file already has. */
 };
 
@@ -26,6 +32,12 @@ void cmd_night_keep(struct cmd_night *night, const struct campaign *campaign);
 /* Writes the memory after a campaign with these stored options. Returns false after printing an error. */
 bool cmd_night_renew(const struct cmd_night *night, const struct campaign *campaign,
                      const struct report_words *words, bool may_forget);
+/* Whether the command has `--retry last`. */
+bool cmd_night_retries_last(const struct cmd_night *night);
+/* Adds the files of the last failures to a command line without a path. The night owns the words. */
+void cmd_night_add_last_files(struct cmd_night *night, struct cmd_line *line);
+/* Updates the last failures of the current folder. A cache that cannot be written is no error. */
+void cmd_night_note_last(const struct campaign *campaign);
 void cmd_night_release(struct cmd_night *night);
 
 #endif

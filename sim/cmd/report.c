@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "reports/html/html_experiments.h"
 #include "reports/report.h"
 #include "reports/ci/github.h"
 #include "reports/db/db_load.h"
 #include "reports/db/db_lock.h"
 #include "reports/db/db_request.h"
+#include "reports/html/html_experiments.h"
 #include "reports/stored_gates.h"
 #include "reports/systems/sweeps.h"
 #include "reports/systems/systems.h"
@@ -13,10 +13,14 @@
 #include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
+#include "sim/campaign/brief.h"
 #include "sim/campaign/finding_list.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/ignored.h"
 #include "sim/campaign/known.h"
 #include "sim/campaign/limits.h"
+#include "sim/campaign/modes/modes.h"
+#include "sim/campaign/not_run.h"
 #include "sim/campaign/patterns.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/reached.h"
@@ -136,6 +140,14 @@ static void print_known(const struct campaign *campaign)
     campaign_findings_print(stderr, campaign);
 }
 
+static void print_gaps(FILE *out, const struct campaign *campaign)
+{
+    for (size_t i = 0; i < campaign->gap_count; i++) {
+        fprintf(out, "not judged: %s\n",
+                i < campaign->console_gap_count ? campaign->console_gaps[i] : campaign->gaps[i]);
+    }
+}
+
 /* Prints the failures as `run` does, and returns the exit status. */
 static int print_verdict(const struct campaign *campaign)
 {
@@ -157,12 +169,31 @@ static int print_verdict(const struct campaign *campaign)
     } else {
         print_known(campaign);
         campaign_warnings_print(stderr, campaign, true);
+        campaign_not_run_print(stderr, campaign, NULL);
     }
-    for (size_t i = 0; i < campaign->gap_count; i++) {
-        fprintf(stderr, "not judged: %s\n",
-                i < campaign->console_gap_count ? campaign->console_gaps[i] : campaign->gaps[i]);
-    }
+    print_gaps(stderr, campaign);
     return status;
+}
+
+/* Prints the console's report as `run` did. Returns the exit status. */
+static int print_again(const struct campaign *campaign)
+{
+    struct campaign_printer printer = {.out = stdout,
+                                       .volume = CAMPAIGN_NORMAL,
+                                       .has_colour = campaign_wants_colour(stdout),
+                                       .with_demands = report_is_sweep(campaign)};
+    printer.is_brief = campaign_has_modes(campaign) && !report_is_sweep(campaign) &&
+                       campaign_is_shipped(campaign->tallies[0].scenario->file);
+    for (size_t slot = 0; !campaign_failures_wait(&printer, campaign) && slot < campaign->tally_count;
+         slot++) {
+        campaign_print_scenario(&printer, campaign, &campaign->tallies[slot]);
+    }
+    if (printer.is_brief) {
+        campaign_print_brief(&printer, campaign, NULL);
+    }
+    campaign_print_sum(&printer, campaign);
+    print_gaps(stdout, campaign);
+    return campaign_exit_status(campaign);
 }
 
 /* A newer campaign that was killed leaves the old file in place. Its verdict must not pass for the new one. */
@@ -282,7 +313,8 @@ static int write_reports(const char *command, const char *db, struct target *tar
     struct campaign compared = *report_loaded_campaign(loaded);
     const struct campaign *campaign = &compared;
     char **gaps = target->is_outdated ? add_outdated_gap(&compared) : NULL;
-    int status = print_verdict(campaign);
+    bool is_only_printed = !target->output && target->against.count == 0 && !target->coverage;
+    int status = is_only_printed ? print_again(campaign) : print_verdict(campaign);
     struct report_trend of_gates = {0};
     if (!compare_with_baselines(command, db, loaded, target, is_merged, &compared, &of_gates)) {
         free(gaps);
@@ -301,7 +333,7 @@ static int write_reports(const char *command, const char *db, struct target *tar
     const struct campaign_objection *deciding = campaign_deciding_objection(&conclusion);
     if (deciding && deciding->kind != CAMPAIGN_OBJECTION_UNFINISHED) { /* print_verdict has named the gaps. */
         (void)fflush(stdout);
-        campaign_print_conclusion(stderr, campaign);
+        campaign_print_conclusion(is_only_printed ? stdout : stderr, campaign);
     }
     uint32_t count = report_write(&target->files, campaign, failed);
     if (is_merged && !report_github(campaign, stderr)) {
@@ -514,8 +546,7 @@ static int run(const struct cmd_line *arguments, bool is_merge)
         status = compare_systems(arguments->words, arguments->word_count, &target);
     } else if (cmd_has(arguments, OPTION_FAILED_SEEDS)) {
         status = print_failed_seeds(arguments->words[0], &target);
-    } else if (arguments->word_count == 0 ||
-               (!target.output && (is_merge || (target.against.count == 0 && !target.coverage)))) {
+    } else if (arguments->word_count == 0 || (is_merge && !target.output)) {
         bool is_output = target.output != NULL;
         fprintf(stderr, "faultline %s: found %" PRIu32 " file%s and %s, expected %s\n", arguments->command.name,
                 arguments->word_count, arguments->word_count == 1 ? "" : "s", is_output ? "-o" : "no -o",

@@ -6,12 +6,13 @@
 #include "reports/stored_gates.h"
 #include "reports/write_error.h"
 #include "sim/base/file_guard.h"
+#include "sim/base/host_image.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/brief.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/modes/changes.h"
-#include "sim/campaign/run_options.h"
 #include "sim/campaign/plan.h"
+#include "sim/campaign/run_options.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/tags.h"
 #include "sim/campaign/text.h"
@@ -29,8 +30,8 @@
 #include "sim/cmd/request.h"
 #include "sim/cmd/server_checks.h"
 #include "sim/cmd/sweep_files.h"
-#include "sim/servers/drivers/drivers.h"
 #include "sim/script/diagnostics/run_warnings.h"
+#include "sim/servers/drivers/drivers.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -159,6 +160,9 @@ static bool on_plan(void *context, const struct campaign_plan *plan, char error[
     struct run *run = context;
     cmd_plan_doubt(plan);
     note_left_out(run, plan);
+    if (run->night.before.is_whole_campaign && plan->retried_count == 0 && !run->plan.options.has_seeds) {
+        fputs("faultline run: --retry last: none of these scenarios has failed, so all run\n", stderr);
+    }
     if (run->figures && !run->has_tables_only && !run->has_planned) {
         warn_without_gnuplot(plan);
     }
@@ -682,12 +686,55 @@ int cmd_run_finish(struct run *run, struct cmd_line *arguments, bool is_read)
     return status;
 }
 
+/* Returns false after printing an error. */
+static bool prepare_last_failures(struct run *run, struct cmd_line *line)
+{
+    cmd_night_take_options(&run->night, &line->command);
+    if (!cmd_night_retries_last(&run->night) || run->resumes || run->command->folder) {
+        return true;
+    }
+    if (run->plan.options.exhaust) {
+        fputs("faultline run: --retry: found last with --exhaust, expected a memory or results file\n",
+              stderr);
+        return false;
+    }
+
+    if (line->word_count == 0) {
+        cmd_night_add_last_files(&run->night, line);
+    }
+    if (line->word_count == 0) {
+        fputs("faultline run: --retry last: nothing has failed in this folder; name the scenarios to run\n",
+              stderr);
+    }
+    return line->word_count > 0;
+}
+
+/* Returns false after printing an error. */
+static bool prepare_saved_image(const struct run *run, const struct cmd_line *line)
+{
+    const struct campaign_plan_options *plan = &run->plan.options;
+    const char *folder = cmd_text(line, OPTION_SAVE_IMAGE);
+    if (folder && (!plan->server || plan->image || plan->native)) {
+        fprintf(stderr, "faultline %s: --save-image: expected --server, without --image or --native\n",
+                run->command->name);
+        return false;
+    }
+    if (folder && !sim_host_image_save_into(folder)) {
+        fprintf(stderr, "faultline %s: --save-image: %s: %s\n", run->command->name, folder,
+                errno == ENOTEMPTY ? "found other files, expected a new folder or an earlier image"
+                                   : strerror(errno));
+        return false;
+    }
+    return true;
+}
+
 static int start(struct cmd_line *line, const struct command *command)
 {
     struct run *run = sim_allocate(sizeof *run);
     cmd_run_init(run, command);
     bool is_read = cmd_run_read(run, line, NULL);
     cmd_find_words(line);
+    is_read = is_read && prepare_last_failures(run, line) && prepare_saved_image(run, line);
     if (is_read && command->kind == CAMPAIGN_SCENARIOS && !command->folder) {
         cmd_choose_five_failures(run, line);
     }

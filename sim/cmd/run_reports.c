@@ -247,6 +247,9 @@ int cmd_run_report(struct run *run, const struct campaign *campaign)
     }
 
     run->printer.last = cmd_last_remember_campaign(campaign);
+    if (strcmp(run->command->name, "run") == 0 && !run->plan.options.exhaust) {
+        cmd_night_note_last(campaign);
+    }
     struct campaign_options model_options;
     struct campaign model;
     if (run->printer.with_claims && run->plan.options.server &&

@@ -10,6 +10,7 @@
 #include "sim/campaign/finding_list.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/night/samples.h"
+#include "sim/campaign/not_run.h"
 #include "sim/campaign/print.h"
 #include "sim/campaign/short_layout.h"
 #include "sim/campaign/statistics/worst.h"
@@ -322,6 +323,7 @@ static void print_pass(FILE *out, const struct campaign *campaign)
     if (warnings.count > 0) {
         fprintf(out, "%s%s\n", warnings.items[0], warnings.count > 1 ? " (and more)" : "");
     }
+    campaign_not_run_print(out, campaign, NULL);
     campaign_print_sum_line(out, campaign);
 }
 
@@ -366,8 +368,9 @@ bool cmd_summary_write(const char *path, const struct campaign *campaign, const 
 
 void cmd_summary_print_repetition(const struct campaign_command *command)
 {
-    static const enum campaign_option_id of_job[] = {OPTION_SUMMARY, OPTION_DB,     OPTION_HTML, OPTION_JUNIT,
-                                                     OPTION_SHARD,   OPTION_MEMORY, OPTION_RETRY};
+    static const enum campaign_option_id of_job[] = {OPTION_SUMMARY, OPTION_DB,        OPTION_HTML,
+                                                     OPTION_JUNIT,   OPTION_SHARD,     OPTION_MEMORY,
+                                                     OPTION_RETRY,   OPTION_SAVE_IMAGE};
     struct campaign_command own = campaign_command_copy(command, command->name);
     for (size_t slot = 0; slot < sizeof of_job / sizeof of_job[0]; slot++) {
         campaign_command_remove(&own, of_job[slot]);

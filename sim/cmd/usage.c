@@ -233,8 +233,7 @@ static void print_options(const struct options *options, const struct options *s
 const char cmd_usage_values[] =
     "Durations are written 10ms, 1.5s, 2min or 1hour; a bare number is seconds.\n"
     "The range A..B includes both ends. The shard 2/8 is the second of eight.\n"
-    "If you repeat an option that takes one value, the last applies; --checks and --known refuse a second.\n"
-    "For --scenario, --server-args, --exhaust and the like, the command warns about the ignored one.\n"
+    "An option that takes one value refuses a second one.\n"
     "Put several flags into one value, as in --server-args \"--snapshot-count 100 --max-txn-ops 256\".\n";
 
 void cmd_usage_print_shared(void)

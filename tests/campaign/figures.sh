@@ -74,7 +74,7 @@ for name, needs in pairs { anywhere = {}, servers = { "processes" } } do
     run = function() record("one", 1) end, figure = { kind = "cdf", x = "one" } }
 end
 LUA
-ends_saying 0 '1 held, 0 did not, 1 that do not apply' sweep mixed.lua -o mixed
+ends_saying 0 '1 held, 0 did not, 1 that does not apply' sweep mixed.lua -o mixed
 is "the figures" mixed/anywhere.svg "$(echo mixed/*.svg)"
 ends_saying 3 'no scenario applies' sweep mixed.lua --filter servers -o none
 finish

@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/night/remembered.h"
 
+#include "sim/base/affixes.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/short_layout.h"
@@ -79,6 +80,12 @@ void campaign_remembered_sort(struct campaign_remembered_list *list)
         }
     }
     list->count = kept_count;
+}
+
+bool campaign_remembered_has(const struct campaign_remembered_list *list,
+                             const struct campaign_remembered *entry)
+{
+    return list->count > 0 && bsearch(entry, list->items, list->count, sizeof *entry, compare_entries);
 }
 
 void campaign_remembered_release(struct campaign_remembered_list *list)
@@ -262,6 +269,17 @@ size_t campaign_remembered_find(const struct campaign_remembered *entry,
         namesake_count++;
     }
     return namesake_count == 1 ? namesake : count;
+}
+
+bool campaign_remembered_has_heir(const struct campaign_remembered *entry,
+                                  const struct script_scenario *scenario)
+{
+    /* `fuzz` adds a sample of trials only to some campaigns, so its absence proves nothing. */
+    if (sim_ends_with(entry->name, CAMPAIGN_SAMPLE_SUFFIX) || (scenario->exhaust && !entry->trial)) {
+        return false;
+    }
+    return campaign_remembered_shares_file(entry, scenario) ||
+           (access(entry->file, F_OK) != 0 && errno == ENOENT);
 }
 
 bool campaign_trials_begin_alike(const char *one, const char *other, uint32_t count)

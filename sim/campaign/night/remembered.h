@@ -29,12 +29,16 @@ struct campaign_remembered {
 struct campaign_remembered_list {
     struct campaign_remembered *items;
     size_t count;
+    bool is_whole_campaign; /* A plan runs nothing else. */
 };
 
 /* Copies the texts. */
 void campaign_remembered_add(struct campaign_remembered_list *list, struct campaign_remembered entry);
 /* Orders the entries, and removes repetitions. */
 void campaign_remembered_sort(struct campaign_remembered_list *list);
+/* The list must be sorted. */
+bool campaign_remembered_has(const struct campaign_remembered_list *list,
+                             const struct campaign_remembered *entry);
 /* Adds the entries of a file. Returns false, with the file, line and cause in `error`, if it is no memory. */
 bool campaign_remembered_read(struct campaign_remembered_list *list, const char *path,
                               char error[SCRIPT_TEXT_MAX]);
@@ -49,6 +53,10 @@ size_t campaign_remembered_find(const struct campaign_remembered *entry,
 /* Whether the scenario is in the entry's file, wherever Faultline is installed. */
 bool campaign_remembered_shares_file(const struct campaign_remembered *entry,
                                      const struct script_scenario *scenario);
+/* For an entry whose own scenario is gone: whether this one may be that scenario under a new name, and so inherits its
+ * runs. The heirs are the scenarios of the entry's file, or all if that file is gone too. */
+bool campaign_remembered_has_heir(const struct campaign_remembered *entry,
+                                  const struct script_scenario *scenario);
 /* The entry's runs as the scenario numbers them. A trial whose step no longer exists becomes the run of its seed without
  * a fault. Returns false if the scenario cannot make those runs. */
 bool campaign_remembered_runs(const struct campaign_remembered *entry, const struct script_scenario *scenario,

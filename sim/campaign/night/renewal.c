@@ -2,7 +2,6 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/night/renewal.h"
 
-#include "sim/base/affixes.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/night/samples.h"
@@ -10,25 +9,46 @@
 #include "sim/campaign/statistics/regression.h"
 #include "sim/campaign/verdicts/conclusion.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* --- what enters --- */
+
+static void remember_each(struct campaign_remembered_list *list, const struct script_scenario *scenario,
+                          const uint64_t *runs, size_t count)
+{
+    for (size_t slot = 0; slot < count; slot++) {
+        const struct exhaust_trial *trial = exhaust_trial_of(scenario, runs[slot]);
+        uint64_t seed = exhaust_seed_of(scenario, runs[slot]);
+        campaign_remembered_add(list, (struct campaign_remembered){.file = scenario->file,
+                                                                   .name = scenario->name,
+                                                                   .trial = trial ? trial->text : NULL,
+                                                                   .seeds = {seed, seed, false}});
+    }
+}
+
+static void remember_sample(struct campaign_remembered_list *list, const struct campaign_tally *sample)
+{
+    const struct campaign_span seeds = {sample->lowest_seed, sample->highest_seed, true};
+    campaign_remembered_add(list, (struct campaign_remembered){.file = sample->scenario->file,
+                                                               .name = sample->scenario->name,
+                                                               .seeds = seeds});
+}
 
 void campaign_remember_runs(struct campaign_remembered_list *list, const struct campaign *campaign)
 {
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
         const struct campaign_tally *tally = &campaign->tallies[slot];
-        for (size_t i = 0; i < tally->unsettled_count; i++) {
-            const struct exhaust_trial *trial = exhaust_trial_of(tally->scenario, tally->unsettled_runs[i]);
-            uint64_t seed = exhaust_seed_of(tally->scenario, tally->unsettled_runs[i]);
-            campaign_remembered_add(list, (struct campaign_remembered){.file = tally->scenario->file,
-                                                                       .name = tally->scenario->name,
-                                                                       .trial = trial ? trial->text : NULL,
-                                                                       .seeds = {seed, seed, false}});
-        }
+        remember_each(list, tally->scenario, tally->unsettled_runs, tally->unsettled_count);
+    }
+}
+
+void campaign_remember_accepted(struct campaign_remembered_list *list, const struct campaign *campaign)
+{
+    for (size_t slot = 0; slot < campaign->tally_count; slot++) {
+        size_t count = 0;
+        const uint64_t *runs = campaign_samples_accepted(&campaign->tallies[slot], &count);
+        remember_each(list, campaign->tallies[slot].scenario, runs, count);
     }
 }
 
@@ -66,10 +86,7 @@ void campaign_remember_samples(struct campaign_remembered_list *list, const stru
         for (const struct campaign_tally *sample; (sample = campaign_next_sample(tally, &slot));) {
             if (campaign_sample_fails_as_whole(sample) || has_regressed(campaign->changes, sample) ||
                 is_still_open(tally, sample)) {
-                const struct campaign_span seeds = {sample->lowest_seed, sample->highest_seed, true};
-                campaign_remembered_add(list, (struct campaign_remembered){.file = tally->scenario->file,
-                                                                           .name = tally->scenario->name,
-                                                                           .seeds = seeds});
+                remember_sample(list, sample);
             }
         }
     }
@@ -129,25 +146,25 @@ static bool was_repeated(const struct campaign_remembered *entry, const struct c
            !is_in_doubt(tally);
 }
 
-/* Another command may share the memory, so a file that this campaign has not read proves nothing. Neither does a missing
- * sample of trials, which `fuzz` adds only to some campaigns. */
-static bool is_gone(const struct campaign_remembered *entry, const struct campaign *campaign,
-                    bool has_selection)
+/* Another command may share the memory, so an entry without an heir in this campaign stays. */
+static bool was_repeated_by_heirs(const struct campaign_remembered *entry, const struct campaign *campaign)
 {
-    if (access(entry->file, F_OK) != 0 && errno == ENOENT) {
-        return !has_selection;
-    }
-
-    bool has_read_file = false;
+    bool has_heir = false;
     for (size_t slot = 0; slot < campaign->tally_count; slot++) {
-        has_read_file |= campaign_remembered_shares_file(entry, campaign->tallies[slot].scenario);
+        const struct campaign_tally *tally = &campaign->tallies[slot];
+        if (!tally->is_first_boot && campaign_remembered_has_heir(entry, tally->scenario)) {
+            if (!was_repeated(entry, tally)) {
+                return false;
+            }
+            has_heir = true;
+        }
     }
-    return has_read_file && !has_selection && !sim_ends_with(entry->name, CAMPAIGN_SAMPLE_SUFFIX);
+    return has_heir;
 }
 
-void campaign_remember_unsettled(struct campaign_remembered_list *list,
-                                 const struct campaign_remembered_list *before,
-                                 const struct campaign *campaign, bool has_selection)
+/* Returns NULL if the campaign lacks the entry's scenario. */
+static const struct campaign_tally *find_tally(const struct campaign_remembered *entry,
+                                               const struct campaign *campaign)
 {
     size_t count = campaign->tally_count;
     const struct script_scenario **scenarios =
@@ -156,15 +173,61 @@ void campaign_remember_unsettled(struct campaign_remembered_list *list,
         scenarios[slot] = campaign->tallies[slot].scenario;
     }
 
+    size_t slot = campaign_remembered_find(entry, scenarios, count);
+    free(scenarios);
+    return slot < count ? &campaign->tallies[slot] : NULL;
+}
+
+void campaign_remember_unsettled(struct campaign_remembered_list *list,
+                                 const struct campaign_remembered_list *before,
+                                 const struct campaign *campaign, bool has_selection)
+{
     bool may_forget = is_conclusive(campaign);
-    for (size_t i = 0; i < before->count; i++) {
-        const struct campaign_remembered *entry = &before->items[i];
-        size_t slot = campaign_remembered_find(entry, scenarios, count);
-        bool is_settled = slot < count ? was_repeated(entry, &campaign->tallies[slot])
-                                       : is_gone(entry, campaign, has_selection);
+    for (const struct campaign_remembered *entry = before->items; entry < before->items + before->count;
+         entry++) {
+        const struct campaign_tally *tally = find_tally(entry, campaign);
+        bool is_settled =
+            tally ? was_repeated(entry, tally) : !has_selection && was_repeated_by_heirs(entry, campaign);
         if (!may_forget || !is_settled) {
             campaign_remembered_add(list, *entry);
         }
     }
-    free(scenarios);
+}
+
+/* --- the last failures --- */
+
+static bool has_run(const struct campaign_remembered *entry, const struct campaign *campaign)
+{
+    const struct campaign_tally *tally = find_tally(entry, campaign);
+    if (!tally) {
+        return was_repeated_by_heirs(entry, campaign);
+    }
+
+    bool is_whole = !tally->is_incomplete && !tally->is_shard && tally->runs > tally->inapplicable;
+    return is_whole && entry->seeds.first >= tally->lowest_seed && entry->seeds.last <= tally->highest_seed;
+}
+
+void campaign_remember_last(struct campaign_remembered_list *list,
+                            const struct campaign_remembered_list *before, const struct campaign *campaign)
+{
+    for (size_t slot = 0; slot < before->count; slot++) {
+        if (!has_run(&before->items[slot], campaign)) {
+            campaign_remembered_add(list, before->items[slot]);
+        }
+    }
+
+    campaign_remember_runs(list, campaign);
+    campaign_remember_samples(list, campaign);
+    for (const struct campaign_tally *tally = campaign->tallies;
+         tally < campaign->tallies + campaign->tally_count; tally++) {
+        bool fails_without_run =
+            campaign_verdict_fails(campaign_verdict_of(tally)) && tally->unsettled_count == 0;
+        size_t slot = 0;
+        for (const struct campaign_tally *sample;
+             fails_without_run && (sample = campaign_next_sample(tally, &slot));) {
+            if (sample->runs > 0) {
+                remember_sample(list, sample);
+            }
+        }
+    }
 }

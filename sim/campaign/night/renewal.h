@@ -2,7 +2,8 @@
  *
  *     a run enters       if it fails without an accepted finding, or breaks a bound alone
  *     a sample enters    if all its runs were made, and only together they break a bound or regress
- *     an entry leaves    if the campaign has repeated it and it has not failed again, or if its scenario is gone
+ *     an entry leaves    if the campaign has repeated it, on its scenario or on all heirs, and it has not failed again
+ *     an entry stays     if it has failed with an accepted finding, since the acceptance may end before the bug does
  *
  * Nothing leaves after a campaign that did not finish, or in which a script or an option was wrong. */
 /* SPDX-License-Identifier: Apache-2.0 */
@@ -21,5 +22,12 @@ void campaign_remember_samples(struct campaign_remembered_list *list, const stru
 void campaign_remember_unsettled(struct campaign_remembered_list *list,
                                  const struct campaign_remembered_list *before,
                                  const struct campaign *campaign, bool has_selection);
+/* Adds the remembered runs that have failed again with an accepted finding. */
+void campaign_remember_accepted(struct campaign_remembered_list *list, const struct campaign *campaign);
+
+/* For `--retry last`: adds what has failed in a campaign, whatever the reason, and the entries of `before` that it has
+ * not run. */
+void campaign_remember_last(struct campaign_remembered_list *list,
+                            const struct campaign_remembered_list *before, const struct campaign *campaign);
 
 #endif

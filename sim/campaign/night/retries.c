@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/night/retries.h"
 
+#include "sim/base/affixes.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/statistics/grid.h"
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* --- one scenario --- */
 
@@ -118,6 +121,40 @@ static void add_further_ranges(struct campaign_plan *plan, const struct campaign
     }
 }
 
+/* Whether the file has the entry's scenario, which a selection may have left out. */
+static bool declares(const struct script_file *file, const struct campaign_remembered *entry)
+{
+    bool is_declared = false;
+    for (uint32_t number = 0; number < script_count(file); number++) {
+        const struct script_scenario *whole = script_get(file, number);
+        for (uint32_t slot = 0; sim_starts_with(entry->name, whole->name) && slot < whole->point_count;
+             slot++) {
+            struct script_scenario *point = campaign_grid_scenario(whole, slot);
+            is_declared |= strcmp(point->name, entry->name) == 0;
+            campaign_grid_free(point);
+        }
+    }
+    return is_declared;
+}
+
+static void maybe_add_entry(struct campaign_unit *unit, const struct campaign_remembered *entry)
+{
+    struct campaign_span runs;
+    if (campaign_remembered_runs(entry, unit->scenario, &runs)) {
+        add_span(unit, runs);
+    }
+}
+
+static void add_to_heirs(struct campaign_plan *plan, const struct campaign_remembered *entry)
+{
+    for (struct campaign_unit *unit = plan->units; unit < plan->units + plan->unit_count; unit++) {
+        if (!unit->is_first_boot && campaign_remembered_has_heir(entry, unit->scenario) &&
+            !declares(unit->file, entry)) {
+            maybe_add_entry(unit, entry);
+        }
+    }
+}
+
 static void add_spans(struct campaign_plan *plan, const struct campaign_remembered_list *list)
 {
     const struct script_scenario **scenarios =
@@ -128,12 +165,35 @@ static void add_spans(struct campaign_plan *plan, const struct campaign_remember
 
     for (const struct campaign_remembered *entry = list->items; entry < list->items + list->count; entry++) {
         size_t slot = campaign_remembered_find(entry, scenarios, plan->unit_count);
-        struct campaign_span runs;
-        if (slot < plan->unit_count && campaign_remembered_runs(entry, scenarios[slot], &runs)) {
-            add_span(&plan->units[slot], runs);
+        if (slot < plan->unit_count) {
+            maybe_add_entry(&plan->units[slot], entry);
+        } else {
+            add_to_heirs(plan, entry);
         }
     }
     free(scenarios);
+}
+
+/* Leaves only the scenarios that have remembered runs, and takes their own seeds away. If none has any, all run. */
+static void keep_only_retried(struct campaign_plan *plan, const struct campaign_plan_options *options)
+{
+    assert(!options->exhaust);
+    size_t count = 0;
+    for (size_t slot = 0; slot < plan->unit_count; slot++) {
+        struct campaign_unit unit = plan->units[slot];
+        if (unit.retries && !options->has_seeds) {
+            unit.seed_first = unit.retries->fresh_first = 1;
+            unit.seed_last = unit.retries->fresh_last = 0;
+        }
+        if (unit.retries) {
+            plan->units[count++] = unit;
+        }
+    }
+
+    if (count > 0) {
+        plan->unit_count = count;
+        campaign_plan_recount(plan, options);
+    }
 }
 
 static void add_tasks(struct campaign_plan *plan, size_t unit)
@@ -152,10 +212,13 @@ void campaign_plan_add_retries(struct campaign_plan *plan, const struct campaign
                                const struct campaign_remembered_list *list)
 {
     assert(plan->retried_count == 0);
-    add_further_ranges(plan, options);
     if (list && list->count > 0) {
         add_spans(plan, list);
     }
+    if (list && list->is_whole_campaign) {
+        keep_only_retried(plan, options);
+    }
+    add_further_ranges(plan, options);
 
     for (size_t unit = 0; unit < plan->unit_count; unit++) {
         if (plan->units[unit].retries) {

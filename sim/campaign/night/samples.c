@@ -21,6 +21,11 @@ struct campaign_samples {
     struct night_sample
         *items; /* The fresh seeds are the last. Trials of --exhaust have no statistics, and no items. */
     size_t count;
+    uint64_t *accepted_runs;
+    size_t accepted_count;
+    /* A run is passed here before its tally has it, so only the next call learns whether it was accepted. */
+    uint64_t latest_run;
+    uint64_t known_before_latest;
 };
 
 /* --- tallying --- */
@@ -75,8 +80,25 @@ static void inherit(struct campaign_tally *sample, const struct campaign_tally *
     sample->unused = tally->unused;
 }
 
+static void note_if_latest_was_accepted(const struct campaign_tally *tally)
+{
+    struct campaign_samples *samples = tally->samples;
+    if (tally->known > samples->known_before_latest &&
+        campaign_retries_has_seed(&samples->retries, samples->latest_run)) {
+        samples->accepted_runs =
+            campaign_grow(samples->accepted_runs, samples->accepted_count, sizeof(uint64_t));
+        samples->accepted_runs[samples->accepted_count++] = samples->latest_run;
+    }
+    samples->known_before_latest = tally->known;
+}
+
 void campaign_samples_add(struct campaign_tally *tally, uint64_t seed, const struct campaign_result *result)
 {
+    if (tally->samples) {
+        note_if_latest_was_accepted(tally);
+        tally->samples->latest_run = seed;
+    }
+
     for (size_t slot = 0; tally->samples && slot < tally->samples->count; slot++) {
         struct night_sample *sample = &tally->samples->items[slot];
         const struct campaign_retries *retries = &tally->samples->retries;
@@ -95,6 +117,10 @@ void campaign_samples_add(struct campaign_tally *tally, uint64_t seed, const str
 
 void campaign_samples_close(struct campaign_tally *tally)
 {
+    if (tally->samples) {
+        note_if_latest_was_accepted(tally);
+    }
+
     for (size_t slot = 0; tally->samples && slot < tally->samples->count; slot++) {
         inherit(&tally->samples->items[slot].tally, tally);
         campaign_tally_sort(&tally->samples->items[slot].tally);
@@ -111,9 +137,16 @@ void campaign_samples_release(struct campaign_tally *tally)
         campaign_tally_release(&tally->samples->items[slot].tally);
     }
     free(tally->samples->items);
+    free(tally->samples->accepted_runs);
     free(tally->samples->retries.spans);
     free(tally->samples);
     tally->samples = NULL;
+}
+
+const uint64_t *campaign_samples_accepted(const struct campaign_tally *tally, size_t *count)
+{
+    *count = tally->samples ? tally->samples->accepted_count : 0;
+    return tally->samples ? tally->samples->accepted_runs : NULL;
 }
 
 const struct campaign_retries *campaign_retries_of(const struct campaign_tally *tally)

@@ -17,6 +17,8 @@ void campaign_samples_add(struct campaign_tally *tally, uint64_t seed, const str
 void campaign_samples_close(struct campaign_tally *tally);
 void campaign_samples_release(struct campaign_tally *tally);
 
+/* The remembered runs that have failed with an accepted finding. */
+const uint64_t *campaign_samples_accepted(const struct campaign_tally *tally, size_t *count);
 /* Returns NULL if the scenario repeats no run. */
 const struct campaign_retries *campaign_retries_of(const struct campaign_tally *tally);
 /* Iterates over the samples that have a run, from `*slot` = 0, and returns NULL at the end. The fresh seeds come last.

@@ -28,7 +28,7 @@ for quorums in 'elect=4; commit=2' 'elect=all; commit=1'; do
     gives 0 '1 held' run "$root/scenarios/swarm/walk.lua" --quorums "$quorums" --param episode=late_founder --seeds 3
 done
 for quorums in 'elect=all; commit=1' 'elect=2; commit=all'; do
-    gives 0 ' 0 did not, 1 that do not apply' run "$root/scenarios/procedures/snapshots.lua" --quorums "$quorums" --seeds 2
+    gives 0 ' 0 did not, 1 that does not apply' run "$root/scenarios/procedures/snapshots.lua" --quorums "$quorums" --seeds 2
 done
 gives 0 ' 0 did not' run "$root/scenarios/cores/raft.lua" --quorums 'elect=all; commit=1' --seeds 1 --filter leader
 
