@@ -12,7 +12,7 @@ libnghttp2-dev libprotobuf-c-dev protobuf-c-compiler libseccomp-dev libarchive-d
 command -v gnuplot >/dev/null 2>&1 || wanted="$wanted gnuplot-nox"
 for_tests="gdb tshark firefox-esr libcriterion-dev libpcg-cpp-dev libxml2-dev clang libclang-rt-dev clang-22 libclang-rt-22-dev lld-22 llvm-22 llvm patchelf git patch zstd perl python3
 libyaml-libyaml-perl libxml2-utils sqlite3 chromium libraft-dev golang-go golang-etcd-server-dev
-clang-format clang-tidy-22 lua-check shellcheck mypy umoci skopeo musl-tools mmdebstrap lcov python3-psycopg2 golang-github-lib-pq-dev curl iproute2
+clang-format clang-tidy-22 lua-check shellcheck mypy umoci skopeo musl-tools mmdebstrap lcov python3-psycopg2 golang-github-lib-pq-dev curl jq unzip iproute2
 openssl python3-pytest libgtest-dev cargo mkdocs python3-pygments librsvg2-bin python3-pandas python3-pil"
 # Faultline builds and runs without these, and a test whose tool is missing is skipped.
 optional="ninja-build gnuplot-nox $for_tests"

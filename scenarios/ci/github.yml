@@ -2,9 +2,15 @@
 # Save it as .github/workflows/faultline.yml
 # `faultline init --server NAME --shards N` writes this file for a real server.
 name: faultline
-on: { push: { branches: ["**"] }, pull_request: {}, workflow_dispatch: {}, schedule: [{ cron: "17 3 * * *" }] } # The last two are nights.
+on: # GitHub counts a skipped check as passed, so only these events start the workflow. The last two are nights.
+  push: { branches: [main, master] } # The default branch.
+  pull_request: {}
+  merge_group: {}
+  workflow_dispatch: {}
+  schedule: [{ cron: "17 3 * * *" }]
 permissions:
   contents: read
+  actions: read
 # The settings are in this file because a pull request from a fork gets none of the repository's variables.
 env:
   # The URL of a Faultline archive that ends in .tar.gz, or the git URL of its source. Either is cached.
@@ -16,7 +22,6 @@ env:
   FAULTLINE_BUILD_SERVER: ""
 jobs:
   build:
-    if: ${{ github.event_name != 'push' || github.ref_name == github.event.repository.default_branch }}
     runs-on: ubuntu-latest
     container: { image: "mambaorg/micromamba:2-debian12", options: --user root } # micromamba supplies the compiler.
     timeout-minutes: 30
@@ -54,10 +59,22 @@ jobs:
               mv "$source/faultline.tar.gz" "faultline-cache/$version"
           fi
           cp "faultline-cache/$version" faultline.tar.gz
-      - uses: actions/upload-artifact@v7
+          rm -rf faultline-night ~/.faultline && mkdir ~/.faultline
+          tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
+          ~/.faultline/bin/faultline version || { # The loader names the version that it lacks.
+              echo "this archive of Faultline does not start with $(getconf GNU_LIBC_VERSION); build it on the job's system, or use a git URL"
+              exit 2
+          }
+          echo "$HOME/.faultline/bin" >>"$GITHUB_PATH"
+      - name: fetch the failures that earlier nights have met
+        env: { GH_TOKEN: "${{ github.token }}" }
+        run: sh "$(faultline version --job-script)" --fetch-memory
+      - uses: actions/upload-artifact@v7 # All shards thus get the same memory.
         with:
           name: faultline-archive
-          path: faultline.tar.gz
+          path: |
+            faultline.tar.gz
+            faultline-night
 
   shards:
     needs: build
@@ -83,8 +100,6 @@ jobs:
           rm -rf ~/.faultline && mkdir ~/.faultline
           tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
           echo "$HOME/.faultline/bin" >>"$GITHUB_PATH"
-      - uses: actions/cache/restore@v6 # The failures that earlier nights have met.
-        with: { key: faultline-night, restore-keys: faultline-night-, path: faultline-night }
       - name: run the shard
         # The merge job reports violations and annotations. Only invalid input (status 2) fails here.
         run: |
@@ -101,7 +116,7 @@ jobs:
   scenarios:
     needs: [build, shards]
     # This job also runs after a failure of the others, because GitHub counts a skipped check as passed.
-    if: ${{ always() && (github.event_name != 'push' || github.ref_name == github.event.repository.default_branch) }}
+    if: ${{ always() }}
     runs-on: ubuntu-latest
     container: debian:12
     timeout-minutes: 30
@@ -122,13 +137,15 @@ jobs:
           rm -rf ~/.faultline && mkdir ~/.faultline
           tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
           echo "$HOME/.faultline/bin" >>"$GITHUB_PATH"
-      - uses: actions/cache/restore@v6 # If an old night is merged again, its shards lack what later nights have met.
-        with: { key: faultline-night, restore-keys: faultline-night-, path: faultline-night }
       - name: merge and report
         run: sh "$(faultline version --job-script)" --merge
-      - uses: actions/cache/save@v6
-        if: ${{ always() && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}
-        with: { key: "faultline-night-${{ github.run_id }}-${{ github.run_attempt }}", path: faultline-night }
+      - name: pack the failures, at night
+        if: ${{ always() }}
+        env: { GH_TOKEN: "${{ github.token }}" }
+        run: sh "$(faultline version --job-script)" --store-memory
+      - uses: actions/upload-artifact@v7 # Unlike a cache, an artifact is never evicted.
+        if: ${{ always() }}
+        with: { name: faultline-night, path: faultline-night/memory.tar, overwrite: true, if-no-files-found: ignore }
       - name: require the earlier jobs
         if: ${{ always() }}
         run: |

@@ -1,5 +1,5 @@
 # Runs this repository's campaigns in shards on GitLab, and merges the results.
-# Save it as .gitlab-ci.yml, or include it from there; its jobs are in the stage `test`.
+# Save it as .gitlab-ci.yml, or include it from there. It needs no list of stages.
 # `faultline init --server NAME --shards N` writes this file for a real server.
 # For a nightly run on fresh seeds, create a pipeline schedule for the project.
 
@@ -22,6 +22,7 @@ workflow:
     - when: always
 
 faultline build:
+  stage: test
   image: { name: "mambaorg/micromamba:2-debian12", entrypoint: [""], docker: { user: root } } # micromamba supplies the compiler.
   timeout: 30 minutes
   cache:
@@ -51,16 +52,24 @@ faultline build:
           mv "$source/faultline.tar.gz" "faultline-cache/$version"
       fi
       cp "faultline-cache/$version" faultline.tar.gz
-  artifacts:
-    paths: [faultline.tar.gz]
+      rm -rf ~/.faultline && mkdir ~/.faultline
+      tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
+      ~/.faultline/bin/faultline version || { # The loader names the version that it lacks.
+          echo "this archive of Faultline does not start with $(getconf GNU_LIBC_VERSION); build it on the job's system, or use a git URL"
+          exit 2
+      }
+      PATH=$HOME/.faultline/bin:$PATH
+    - sh "$(faultline version --job-script)" --fetch-memory
+  artifacts: # All shards thus get the same memory.
+    paths: [faultline.tar.gz, faultline-night]
     expire_in: 1 day
 
 faultline shards:
+  stage: test
   image: debian:12
   timeout: 1 hour
   needs: [faultline build]
   parallel: 4 # The number of shards.
-  cache: { key: faultline-night, paths: [faultline-night], policy: pull }
   script:
     - rm -rf ~/.faultline && mkdir ~/.faultline
     - tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
@@ -78,12 +87,14 @@ faultline:
   timeout: 30 minutes
   needs: [faultline build, faultline shards]
   when: always # If a shard failed, the merge names it.
-  cache: { key: faultline-night, paths: [faultline-night], when: always }
   script:
     - rm -rf ~/.faultline && mkdir ~/.faultline
     - tar -xzf faultline.tar.gz -C ~/.faultline --strip-components=1
     - PATH=$HOME/.faultline/bin:$PATH
     - sh "$(faultline version --job-script)" --merge
+  after_script: # At night, this stores the failures in the project's package registry. A cache could lose them.
+    - PATH=$HOME/.faultline/bin:$PATH
+    - sh "$(faultline version --job-script)" --store-memory
   artifacts:
     when: always
     paths: [faultline-report]

@@ -150,6 +150,7 @@ static void add_job(struct init *init, struct cmd_job *job)
     FILE *out = campaign_text_open(&text);
     job->shard_count = (unsigned)init->shard_count;
     init->has_job = true;
+    cmd_workflow_find_branch(job, init->folder);
     cmd_workflow_write(out, cmd_embedded((job->shard_count > 0 ? sharded : single)[init->is_gitlab]), job);
 
     if (job->shard_count > 0 && job->server) {

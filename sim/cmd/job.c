@@ -34,6 +34,7 @@
 
 #define PARTS_FOLDER "faultline-parts"
 #define MEMORY_FOLDER "faultline-night"
+#define IMAGE_FOLDER "faultline-report/image" /* job.sh packs it after a failure, and removes it. */
 #define KNOWN_FILE "known.txt"
 #define DESCRIPTION_FILE "cluster.lua"
 
@@ -130,10 +131,11 @@ static bool check_part_names(const char *list)
         }
 
         if (!is_known) {
-            fprintf(stderr,
-                    "job.sh: --without: found \"%.*s\", expected scenarios, regressions, fuzz, failures or "
-                    "cluster\n",
-                    (int)size, at);
+            fprintf(stderr, "job.sh: --without: found \"%.*s\", expected one of", (int)size, at);
+            for (enum job_part part = 0; part < JOB_PART_COUNT; part++) {
+                fprintf(stderr, " %s", job_parts[part].name);
+            }
+            fputc('\n', stderr);
             return false;
         }
         at += size;
@@ -374,6 +376,18 @@ static struct campaign_command begin_command(const char *name, const char *path)
     return command;
 }
 
+/* A deployment's services run from images already. */
+static void add_saved_image(struct campaign_command *command)
+{
+    bool has_own_files =
+        campaign_command_has(command, OPTION_IMAGE) || campaign_command_has(command, OPTION_COMPOSE) ||
+        campaign_command_has(command, OPTION_NATIVE) || campaign_command_has(command, OPTION_SAVE_IMAGE);
+    if (campaign_command_has(command, OPTION_SERVER) && !has_own_files &&
+        strcmp(command->name, "test") != 0) {
+        campaign_command_add(command, OPTION_SAVE_IMAGE, IMAGE_FOLDER);
+    }
+}
+
 /* The user's words come last, because `test` gives all after "--" to its program. Seeds that the job has chosen stay. */
 static void add_given_words(struct campaign_command *command, const struct job *job, bool is_compared)
 {
@@ -387,6 +401,7 @@ static void add_given_words(struct campaign_command *command, const struct job *
             campaign_command_add_word(command, word->option, word->value);
         }
     }
+    add_saved_image(command);
 }
 
 static void add_night(struct campaign_command *command, const struct job *job, const char *name)
@@ -518,7 +533,7 @@ int cmd_job_print(const char *const *arguments, uint32_t count)
     struct job job = {0};
     bool is_read = read_job(&job, arguments, count);
     if (is_read) {
-        printf("merges=%s shard=", job.merges ? "yes" : "");
+        printf("night=%s merges=%s shard=", job.is_night ? "yes" : "", job.merges ? "yes" : "");
         if (job.shard > 0 && !job.merges) {
             printf("%" PRIu32 "/%" PRIu32, job.shard, job.shard_count);
         }

@@ -2,10 +2,12 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/workflow.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/text.h"
 #include "sim/cmd/commit.h"
 #include "sim/cmd/find.h"
 #include "sim/servers/etcd/release.h"
+#include "sim/servers/server/host/binaries.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -17,7 +19,7 @@
 #define GITHUB_INDENT "          "
 #define GITLAB_INDENT "    - "
 
-enum { LINE_BYTES_MAX = 512 };
+enum { LINE_BYTES_MAX = 512, GITLAB_NEEDS_MAX = 50 };
 
 static const char *const settings[] = {"FAULTLINE_URL", "FAULTLINE_REF", "FAULTLINE_BUILD_SERVER", NULL};
 
@@ -134,6 +136,20 @@ static bool write_setting(FILE *out, const char *line)
     return true;
 }
 
+void cmd_workflow_find_branch(struct cmd_job *job, const char *folder)
+{
+    char path[SERVER_PATH_MAX];
+    char line[LINE_BYTES_MAX];
+    (void)snprintf(path, sizeof path, "%s/.git/refs/remotes/origin/HEAD", folder);
+    server_read_head(path, line);
+
+    const char *name = sim_after_prefix(line, "ref: refs/remotes/origin/");
+    line[strcspn(line, "\n")] = '\0';
+    if (name && matches(name, "^[A-Za-z0-9][-A-Za-z0-9._/]{0,99}$")) {
+        (void)snprintf(job->branch, sizeof job->branch, "\"%.100s\"", name);
+    }
+}
+
 /* --- templates --- */
 
 static void write_preparation(FILE *out, const char *indent, const struct cmd_job *job)
@@ -210,7 +226,7 @@ static void write_line(FILE *out, const char *line, const struct cmd_job *job)
     }
 
     bool is_gitlab = strspn(line, " ") < strlen(GITHUB_INDENT);
-    bool runs_campaigns = strstr(line, JOB_SCRIPT) && !strstr(line, " --merge");
+    bool runs_campaigns = strstr(line, JOB_SCRIPT) && !strstr(line, " --merge") && !strstr(line, "-memory");
     if (strstr(line, "# What is tested is fetched here.")) {
         write_preparation(out, is_gitlab ? GITLAB_INDENT : GITHUB_INDENT, job);
     } else if (runs_campaigns && job->arguments[0] != '\0') {
@@ -252,11 +268,23 @@ static bool write_shard_count(FILE *out, const char *line, unsigned count)
     return write_replaced(out, line, "1, 2, 3, 4", text);
 }
 
+/* The merge would need the build and each shard. Beyond GitLab's limit, it waits for their stage instead. */
+static bool write_many_shards(FILE *out, const char *line, unsigned count)
+{
+    return count + 1 > GITLAB_NEEDS_MAX &&
+           (write_replaced(out, line, "  stage: test", "  stage: .pre") ||
+            write_replaced(out, line, "needs: [faultline build, faultline shards]",
+                           "dependencies: [faultline build, faultline shards]"));
+}
+
 void cmd_workflow_write(FILE *out, struct base_bytes template, const struct cmd_job *job)
 {
     char line[LINE_BYTES_MAX];
     while (take_line(&template, line)) {
-        if (!write_shard_count(out, line, job->shard_count)) {
+        bool is_written = write_shard_count(out, line, job->shard_count) ||
+                          write_many_shards(out, line, job->shard_count) ||
+                          (job->branch[0] != '\0' && write_replaced(out, line, "main, master", job->branch));
+        if (!is_written) {
             write_line(out, line, job);
         }
     }

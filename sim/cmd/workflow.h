@@ -26,9 +26,12 @@ struct cmd_job {
     bool omits_fuzzer;      /* A comment then says how to turn it on. */
     bool names_server_once; /* Commands take the server from CMD_SERVER_VARIABLE. */
     unsigned shard_count;
+    char branch[128];                       /* The default one, quoted; "" if it is unknown. */
     char arguments[CMD_JOB_ARGUMENT_BYTES]; /* Of scenarios/ci/job.sh. */
 };
 
+/* Sets the job's branch if the folder is a clone, which knows its origin's default branch. */
+void cmd_workflow_find_branch(struct cmd_job *job, const char *folder);
 void cmd_workflow_write(FILE *out, struct base_bytes template, const struct cmd_job *job);
 
 /* The value that a workflow gets for a FAULTLINE_ variable: the environment's, a default, or "". */

@@ -1,7 +1,12 @@
 # Runs Faultline on every change. `faultline init --shards N` writes a workflow for several machines.
 name: faultline
-on: { push: { branches: ["**"] }, pull_request: {}, workflow_dispatch: {}, schedule: [{ cron: "17 3 * * *" }] } # The last two are nights.
-permissions: { contents: read }
+on: # GitHub counts a skipped check as passed, so only these events start the workflow. The last two are nights.
+  push: { branches: [main, master] } # The default branch.
+  pull_request: {}
+  merge_group: {}
+  workflow_dispatch: {}
+  schedule: [{ cron: "17 3 * * *" }]
+permissions: { contents: read, actions: read }
 env:
   # The URL of a Faultline archive that ends in .tar.gz, or the git URL of its source. Either is cached.
   FAULTLINE_URL: ""
@@ -9,7 +14,6 @@ env:
   FAULTLINE_REF: ""
 jobs:
   faultline:
-    if: ${{ github.event_name != 'push' || github.ref_name == github.event.repository.default_branch }}
     runs-on: ubuntu-latest
     container: { image: "mambaorg/micromamba:2-debian12", options: --user root } # micromamba supplies the compiler.
     timeout-minutes: 60
@@ -33,20 +37,27 @@ jobs:
           esac
           rm -rf ~/.faultline && mkdir ~/.faultline
           tar -xzf "$archive" -C ~/.faultline --strip-components=1
+          ~/.faultline/bin/faultline version || { # The loader names the version that it lacks.
+              echo "this archive of Faultline does not start with $(getconf GNU_LIBC_VERSION); build it on the job's system, or use a git URL"
+              exit 2
+          }
           echo "$HOME/.faultline/bin" >>"$GITHUB_PATH"
       - uses: actions/cache/save@v6 # The cache is saved here, because a violation fails the job.
         with: { key: "faultline-job-${{ hashFiles('faultline-cache/*') }}", path: faultline-cache }
-      - uses: actions/cache/restore@v6 # The failures that earlier nights have met.
-        with: { key: faultline-night, restore-keys: faultline-night-, path: faultline-night }
+      - name: fetch the failures that earlier nights have met
+        env: { GH_TOKEN: "${{ github.token }}" }
+        run: sh "$(faultline version --job-script)" --fetch-memory
       - name: run faultline
         run: |
           # What is tested is fetched here.
           sh "$(faultline version --job-script)"
-      - run: apt-get -qq -y remove zstd >/dev/null || true # The next job has none, and would not find a cache that zstd has packed.
+      - name: pack the failures, at night
         if: ${{ always() }}
-      - uses: actions/cache/save@v6
-        if: ${{ always() && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}
-        with: { key: "faultline-night-${{ github.run_id }}-${{ github.run_attempt }}", path: faultline-night }
+        env: { GH_TOKEN: "${{ github.token }}" }
+        run: sh "$(faultline version --job-script)" --store-memory
+      - uses: actions/upload-artifact@v7 # Unlike a cache, an artifact is never evicted.
+        if: ${{ always() }}
+        with: { name: faultline-night, path: faultline-night/memory.tar, overwrite: true, if-no-files-found: ignore }
       - name: upload the reports
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7

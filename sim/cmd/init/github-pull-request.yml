@@ -3,7 +3,7 @@
   pull-request:
     needs: build
     # After a failed build, this job runs and fails, because GitHub counts a skipped check as passed.
-    if: ${{ !cancelled() && github.event_name == 'pull_request' && (needs.build.outputs.builds_server == 'true' || needs.build.result != 'success') }}
+    if: ${{ !cancelled() && (github.event_name == 'pull_request' || github.event_name == 'merge_group') && (needs.build.outputs.builds_server == 'true' || needs.build.result != 'success') }}
     runs-on: ubuntu-latest
     container: debian:12
     timeout-minutes: 120
@@ -13,7 +13,7 @@
       - uses: actions/checkout@v7
       - uses: actions/checkout@v7
         with:
-          ref: ${{ github.event.pull_request.base.sha }}
+          ref: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
           path: .faultline-base
       - uses: actions/download-artifact@v8
         with:

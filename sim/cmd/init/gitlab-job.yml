@@ -9,7 +9,7 @@ variables:
 faultline:
   image: { name: "mambaorg/micromamba:2-debian12", entrypoint: [""], docker: { user: root } } # micromamba supplies the compiler.
   timeout: 1 hour
-  cache: { key: faultline, paths: [faultline-cache, faultline-night], when: always }
+  cache: { key: faultline, paths: [faultline-cache], when: always }
   script:
     - |
       apt-get -qq update && apt-get -qq -y install --no-install-recommends git curl ca-certificates >/dev/null
@@ -34,9 +34,17 @@ faultline:
       fi
       rm -rf ~/.faultline && mkdir ~/.faultline
       tar -xzf "faultline-cache/$version" -C ~/.faultline --strip-components=1
+      ~/.faultline/bin/faultline version || { # The loader names the version that it lacks.
+          echo "this archive of Faultline does not start with $(getconf GNU_LIBC_VERSION); build it on the job's system, or use a git URL"
+          rm -r faultline-cache && exit 2
+      }
       PATH=$HOME/.faultline/bin:$PATH
+    - sh "$(faultline version --job-script)" --fetch-memory
     # What is tested is fetched here.
     - sh "$(faultline version --job-script)"
+  after_script: # At night, this stores the failures in the project's package registry. A cache could lose them.
+    - PATH=$HOME/.faultline/bin:$PATH
+    - sh "$(faultline version --job-script)" --store-memory
   artifacts:
     when: always
     paths: [faultline-report]

@@ -50,7 +50,39 @@ job 1 'seed 10007'
 mv accepting known.txt
 job 0 '0 did not (21 runs, 1 with known findings)'
 is "the memory" 10007 "$(remembered)"
+
+test_case "an accepted run stays remembered, and fails again without its line"
+night 4 0 '1 with known findings'
+FAULTLINE_NIGHT=4 sharded 2 0 'known finding'
 rm known.txt
+job 1 'seed 10007'
+
+test_case "a renamed scenario keeps its runs, also in a renamed file and under a selection"
+cp -r . ../renamed
+cd ../renamed
+sed -i 's/a rare bug/a renamed bug/' scenarios/rare.lua
+job 1 '"a renamed bug", seed 10007'
+job 1 '"a renamed bug", seed 10007' --tag -slow
+FAULTLINE_NIGHT=5 sharded 2 1 '"a renamed bug", seed 10007'
+is "the memory" 'a renamed bug' "$(sed 1d faultline-night/nightly.memory | cut -f 4)"
+sed 's/a renamed bug/a third name/' scenarios/rare.lua >scenarios/third.lua
+rm scenarios/rare.lua
+night 6 1 '"a third name", seed 10007'
+sed -i 's/a third name/a fixed bug/; s/~= 10007/~= 0/' scenarios/third.lua
+night 7 0 '^nightly: passed'
+is "the memory" '' "$(remembered)"
+
+test_case "two commands keep each other's entries"
+write rare rare 'expect(c:seed() ~= 5007)'
+mkfifo gate.lua # The first command has read the memory when it opens its scenario.
+"$faultline" run gate.lua --memory shared.memory --seeds 6001..6003 --jobs 1 >first.out &
+exec 3>gate.lua
+gives 1 'seed 5007' run scenarios/rare.lua --memory shared.memory --seeds 5001..5010 3>&-
+echo 'scenario "gate" { run = function(c) expect(c:seed() ~= 6002) end }' >&3
+exec 3>&-
+wait $! || :
+is "the memory" '5007 6002' "$(sed 1d shared.memory | cut -f 1 | sort | xargs)"
+cd ../typo
 
 test_case "a scenario keeps its runs if a filter omits it or it moves, and loses them when it is gone"
 night 4 0 '^nightly: passed' --filter other
@@ -235,10 +267,9 @@ lacks 'without fuzz' built/.github/workflows/faultline.yml
 job 2 'expected names of campaigns' --without --server etcd
 job 2 'found "fuz", expected' --without failures,fuz
 
-test_case "the workflow has Faultline's version in one place, and names no branch"
+test_case "the workflow has Faultline's version in one place"
 FAULTLINE_URL=https://example.org/faultline.git FAULTLINE_REF=v1 gives 0 '' init source
 is "the places" 1 "$(grep -c v1 source/.github/workflows/faultline.yml)"
-lacks 'main\|master' source/.github/workflows/faultline.yml
 has 'workflow_dispatch: {}' source/.github/workflows/faultline.yml
 FAULTLINE_URL=https://example.org/v1.tar.gz FAULTLINE_REF=v1 gives 0 '' init archive
 is "the places" 1 "$(grep -c v1 archive/.github/workflows/faultline.yml)"

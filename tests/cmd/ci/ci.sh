@@ -9,6 +9,7 @@ source=$(cd "$(dirname "$0")/../../.." && pwd)
 root=${2:+$(realpath -m "$2")}
 # shellcheck source=tests/helpers.sh
 . "$source/tests/helpers.sh"
+requires jq unzip python3
 export FAULTLINE_REF='' FAULTLINE_BUILD_SERVER=''
 
 # commit FOLDER
@@ -34,12 +35,24 @@ else
     export FAULTLINE_URL="file://$work/source"
 fi
 
+# publish FILE BRANCH [REPOSITORY]: GitHub gets the file as a new artifact faultline-night.
+artifact_count=0
+publish() {
+    artifact_count=$((artifact_count + 1))
+    mkdir -p "$all/service"
+    python3 -m zipfile -c "$all/service/$artifact_count.zip" "$1"
+    printf '{"id": %d, "workflow_run": {"head_branch": "%s", "repository_id": 1, "head_repository_id": %d}}\n' \
+        $artifact_count "$2" "${3:-1}" >"$all/service/$artifact_count.json"
+}
+
 # jobs FILE STATUS: run all jobs in $all; the last must exit with STATUS, the others with 0 or $earlier_status.
 jobs() {
     rm -rf "$all/jobs" "$all/artifacts" "$all/results"
     mkdir "$all/jobs" "$all/artifacts" "$all/results"
     perl "$source/tests/cmd/ci/jobs.pl" "$all/repository/$1" "$all/jobs"
     cp "$source/tests/cmd/ci/steps.sh" "$all/jobs/"
+    mkdir "$all/jobs/bin"
+    cp "$source/tests/cmd/ci/service.sh" "$all/jobs/bin/curl"
     for step in "$all"/jobs/*.step; do
         sh -n "$step" || abort "found a step in $1 that is no shell"
     done
@@ -60,6 +73,7 @@ jobs() {
             abort "found status $status of $(sed -n 's/^job //p' "$job") in $1, expected $wanted"
         fi
     done
+    [ ! -f "$all/artifacts/faultline-night/memory.tar" ] || publish "$all/artifacts/faultline-night/memory.tar" "${BRANCH:-main}"
 }
 
 # as_one: the reports are those of one run.
@@ -96,6 +110,13 @@ regenerate() {
     rm -rf generated
     "$program" init generated --ci "$system" --shards 2 >/dev/null
     cp "generated/$file" "$all/repository/$file"
+}
+
+# The jobs fail one after the other, so only the first one's log counts.
+first_job_refuses() {
+    (abort() { exit 1; } && jobs "$file" 0) >refusal 2>&1 && fail "the job has passed"
+    has 'GLIBC_2.99' refusal
+    has 'does not start with glibc [0-9.]*; build it on' refusal
 }
 
 for system in github gitlab; do
@@ -144,6 +165,11 @@ END
     NIGHT=7 jobs $file 1
     is "the seeds" "70001|70100|100" "$(sqlite3 "$(find "$all/artifacts" -name nightly.db)" 'SELECT min(seed), max(seed), count(*) FROM run')"
 
+    test_case "$system: the shards of a later push repeat that night's failures"
+    jobs $file 1
+    is "the last seed" 700 "$(sqlite3 "$(find "$all/artifacts" -name scenarios.db)" 'SELECT max(seed - 1) / 100 FROM run')"
+    rm -rf "$all/service"
+
     if [ $system = github ]; then
         test_case "the final check fails after a failed build, or a failed step beside sound shards"
         sed -i 's/> 1/> 0/' "$all/repository/scenarios/some.lua"
@@ -162,9 +188,9 @@ END
     fi
 
     test_case "$system: by default, one job runs the scenarios, and not the placeholder of a description"
-    rm -rf "$all/repository" "$all/cache/faultline-night"
+    rm -rf "$all/repository" "$all/service"
     "$program" init "$all/repository" --ci "$system" >/dev/null
-    [ "$(wc -l <"$all/repository/$file")" -le 52 ] || fail "the workflow is long"
+    [ "$(wc -l <"$all/repository/$file")" -le 64 ] || fail "the workflow is long"
     jobs $file 0
     is "jobs" 1 "$(find "$all/jobs" -name '*.job' | wc -l)"
     is "reports" "scenarios.xml" "$(find "$all/artifacts" -name '*.xml' -printf '%f\n' | sort | xargs)"
@@ -183,6 +209,28 @@ END
     jobs $file 1
     has 'seed 70002' "$(find "$all/artifacts" -name scenarios.xml)"
 
+    test_case "$system: neither a push nor another branch's night makes it forget, and it needs no cache"
+    sed -i 's/70002/0/' "$all/repository/scenarios/first.lua"
+    jobs $file 0
+    (export BRANCH=change NIGHT=9 && jobs $file 0)
+    if [ $system = github ]; then # Forks upload an empty memory from their own default branch, until that fills a page.
+        tar -cf memory.tar -T /dev/null
+        publish memory.tar main 2
+        yes "$(cat "$all/service/$artifact_count.json")" | head -n 100 >"$all/service/0.json"
+    fi
+    rm -rf "$all/cache"
+    sed -i 's/~= 0/~= 70002/' "$all/repository/scenarios/first.lua"
+    jobs $file 1
+    lacks 'warning: found no failures' "$all/log"
+
+    test_case "$system: a job fails if it cannot read the memory, and says so if that has gone"
+    echo 403 >"$all/service/status"
+    jobs $file 3
+    has 'the memory of the nights: .* 403' "$all/log"
+    rm -f "$all/service/status" "$all/service/package" "$all"/service/*.zip
+    jobs $file 0
+    has 'warning: found no failures of earlier nights' "$all/log"
+
     test_case "$system: a failed job still caches its build"
     echo 'scenario "bad" { seeds = 1, run = function() expect(false) end }' >"$all/repository/scenarios/first.lua"
     rm -rf "$all/cache"
@@ -200,6 +248,18 @@ END
     sed -i "s|$FAULTLINE_URL|file://$work/faultline.tar.gz|" "$all/repository/$file"
     jobs $file 1
     has '<failure' "$(find "$all/artifacts" -name scenarios.xml)"
+
+    test_case "$system: an archive that needs a newer libc is refused, with the reason"
+    mkdir -p newer/faultline/bin
+    printf '#!/bin/sh\necho "version GLIBC_2.99 not found" >&2; exit 1\n' >newer/faultline/bin/faultline
+    chmod +x newer/faultline/bin/faultline
+    tar -czf newer.tar.gz -C newer faultline
+    sed -i 's/faultline.tar.gz"$/newer.tar.gz"/; /FAULTLINE_URL: /!s/newer.tar.gz/faultline.tar.gz/' "$all/repository/$file"
+    first_job_refuses
+    FAULTLINE_URL=file://$work/newer.tar.gz
+    regenerate
+    first_job_refuses
+    FAULTLINE_URL=file://$work/source
 done
 
 test_case "the number of shards"
@@ -207,6 +267,23 @@ ends 0 init three --shards 3
 has 'shard: \[1, 2, 3\] ' three/.github/workflows/faultline.yml
 ends 0 init many --shards 200 --ci gitlab
 has 'parallel: 200 ' many/.gitlab-ci.yml
+
+test_case "no job of GitLab's needs more than 50 others"
+for count in 49 50 200; do
+    gives 0 '' init "shards$count" --shards $count --ci gitlab
+    mkdir "jobs$count"
+    perl "$source/tests/cmd/ci/jobs.pl" "shards$count/.gitlab-ci.yml" "jobs$count" || fail "$count shards are too many"
+done
+
+test_case "no event skips GitHub's required check, and a push counts only on the default branch"
+mkdir -p cloned/.git/refs/remotes/origin
+echo 'ref: refs/remotes/origin/trunk' >cloned/.git/refs/remotes/origin/HEAD
+gives 0 '' init cloned
+has '^  push: { branches: \["trunk"\] }' cloned/.github/workflows/faultline.yml
+for file in cloned/.github/workflows/faultline.yml three/.github/workflows/faultline.yml; do
+    has '^  merge_group:' $file
+    lacks '^    if: .*github\.' $file
+done
 
 test_case "an existing project gets its missing files, and keeps the others"
 gives 0 'first scenario' init project

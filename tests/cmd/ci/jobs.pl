@@ -11,11 +11,9 @@ use YAML::XS qw(LoadFile);
 my ($path, $folder) = @ARGV;
 my $file  = LoadFile($path);
 my $count = 0;
-# The first form is that of 0.14.0.
-my $nightly = qr/github\.event_name == 'schedule'|\(github\.event_name == 'schedule' \|\| github\.event_name == 'workflow_dispatch'\)/;
-my $on_default_branch = qr/github\.event_name != 'push' \|\| github\.ref_name == github\.event\.repository\.default_branch/;
 # With NIGHT in the environment, the run is the scheduled one with that number.
 my ($event, $number) = $ENV{NIGHT} ? ('schedule', $ENV{NIGHT}) : ('push', 1);
+my $branch = $ENV{BRANCH} // ($ENV{NIGHT} ? 'main' : 'change');
 
 sub quoted {
     my ($text) = @_;
@@ -38,7 +36,7 @@ sub ordered {
 
 sub needs {
     my ($job) = @_;
-    my $needs = $job->{needs} // [];
+    my $needs = $job->{needs} // $job->{dependencies} // [];
     return ref $needs ? $needs : [$needs];
 }
 
@@ -71,7 +69,7 @@ sub github {
     }
     my $shards = $job->{strategy}{matrix} ? @{(values %{$job->{strategy}{matrix}})[0]} : 1;
     for my $index (0 .. $shards - 1) {
-        my $known = {'strategy.job-index' => $index, 'strategy.job-total' => $shards};
+        my $known = {'strategy.job-index' => $index, 'strategy.job-total' => $shards, 'github.token' => 'token'};
         $known->{"needs.$_.result"} = "\$([ -e ../results/$_ ] && echo failure || echo success)" for @{needs($job)};
         my $value = sub {
             my ($text) = @_;
@@ -81,19 +79,20 @@ sub github {
         # "always", as far as nobody cancels anything here.
         my $when = sub {
             my ($of) = @_;
-            return 'success' if !defined $of->{if} || $of->{if} =~ /^\$\{\{ ($nightly|$on_default_branch) \}\}$/;
-            return 'always' if $of->{if} =~ /^\$\{\{ (!cancelled|always)\(\)( && ($nightly|\($on_default_branch\)))? \}\}$/;
+            return 'success' if !defined $of->{if};
+            return 'always' if $of->{if} =~ /^\$\{\{ (!cancelled|always)\(\) \}\}$/;
             die "$path: found if: $of->{if}, which is not known here\n";
         };
         my $out = begin($name, $job, $when->($job) eq 'always', $job->{container} // '');
         print $out "export GITHUB_EVENT_NAME=$event GITHUB_RUN_NUMBER=$number GITHUB_ACTIONS=true GITHUB_PATH=\$PWD/.path GITHUB_STEP_SUMMARY=\$PWD/../summary\n";
+        print $out "export GITHUB_API_URL=https://service.invalid GITHUB_REPOSITORY=team/project GITHUB_REF_NAME=$branch\n";
         printf $out "export %s=%s\n", $_, quoted($file->{env}{$_}) for sort keys %{$file->{env}};
         printf $out "export %s=%s\n", $_, quoted($value->($job->{env}{$_})) for sort keys %{$job->{env} // {}};
         for my $step (@{$job->{steps}}) {
             my $with = $step->{with} // {};
-            next if ($step->{if} // '') =~ $nightly && $event ne 'schedule';
             if (defined $step->{run}) {
-                step($out, $when->($step), $value->($step->{run}));
+                my $own = join '', map { "export $_=" . quoted($value->($step->{env}{$_})) . "\n" } sort keys %{$step->{env} // {}};
+                step($out, $when->($step), $own . $value->($step->{run}));
             } elsif ($step->{uses} eq 'actions/checkout@v7') {
                 printf $out "checkout %s\n", $with->{path} // '';
             } elsif ($step->{uses} eq 'actions/cache@v6') {
@@ -102,7 +101,7 @@ sub github {
                 my $action = $1;
                 printf $out "%s_cache %s %s\n", $action, quoted($with->{path}), $when->($step);
             } elsif ($step->{uses} eq 'actions/upload-artifact@v7') {
-                printf $out "upload %s %s %s\n", $when->($step), quoted($value->($with->{name})), quoted($with->{path});
+                printf $out "upload %s %s %s\n", $when->($step), quoted($value->($with->{name})), quoted($_) for split /\n/, $with->{path};
             } elsif ($step->{uses} eq 'actions/download-artifact@v8') {
                 printf $out "download %s\n", quoted($with->{name} // $with->{pattern});
             } else {
@@ -129,23 +128,30 @@ sub admits {
 # The pipeline is a branch's, or with MERGE_BASE in the environment a merge request's.
 my %variables = $ENV{MERGE_BASE}
     ? (CI_PIPELINE_SOURCE => 'merge_request_event', CI_MERGE_REQUEST_DIFF_BASE_SHA => $ENV{MERGE_BASE})
-    : (CI_PIPELINE_SOURCE => $event, CI_PIPELINE_IID => $number, CI_COMMIT_BRANCH => 'change');
-$variables{CI_DEFAULT_BRANCH} = 'main';
+    : (CI_PIPELINE_SOURCE => $event, CI_PIPELINE_IID => $number, CI_COMMIT_BRANCH => $branch);
+@variables{qw(CI_DEFAULT_BRANCH CI_API_V4_URL CI_PROJECT_ID CI_JOB_TOKEN)} = ('main', 'https://service.invalid', 1, 'token');
 
 sub gitlab {
     my ($name, $job) = @_;
     return if $job->{rules} && !admits($job->{rules}, \%variables);
+    my $need_count = 0;
+    $need_count += $file->{$_}{parallel} // 1 for @{$job->{needs} // []};
+    die "$path: found $need_count needs of $name, expected at most 50\n" if $need_count > 50;
+    for my $earlier (@{$job->{dependencies} // []}) {
+        die "$path: found $earlier in the stage of $name, which would not wait\n" if ($file->{$earlier}{stage} // '') ne '.pre';
+    }
+
     my $shards = $job->{parallel} // 1;
     for my $index (1 .. $shards) {
         my $out = begin($name, $job, ($job->{when} // '') eq 'always', $job->{image} // '');
         print $out "export GITLAB_CI=true\n";
         printf $out "export %s=%s\n", $_, quoted($variables{$_}) for sort keys %variables;
-        my $cache = ($job->{cache}{policy} // '') eq 'pull' ? 'restore_cache' : 'cache';
-        printf $out "$cache %s %s\n", quoted($_), $job->{cache}{when} // 'success' for @{$job->{cache}{paths} // []};
+        printf $out "cache %s %s\n", quoted($_), $job->{cache}{when} // 'success' for @{$job->{cache}{paths} // []};
         print $out "export CI_NODE_INDEX=$index CI_NODE_TOTAL=$shards\n" if $job->{parallel};
         print $out "checkout\n";
         print $out 'download ', quoted("$_ *"), "\n" for @{needs($job)};
         step($out, 'success', join "\n", @{$job->{script}});
+        step($out, 'always', join "\n", @{$job->{after_script}}) if $job->{after_script};
         my $kept = $job->{artifacts} // {};
         printf $out "upload %s %s %s\n", $kept->{when} // 'success', quoted("$name $index"), quoted($_) for @{$kept->{paths} // []};
         close $out or die "$folder: $!\n";

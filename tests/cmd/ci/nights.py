@@ -2,8 +2,8 @@
 """nights.py PROGRAM SEQUENCES: the law of the CI job, on generated sequences of eight nights.
 
 A job is red if, and only if, the project has a failure that this job or an earlier night has met, and that is neither
-fixed nor accepted. `expected_statuses` is that model. All else plays the project's owner and the CI service, whose jobs
-share only a cache and the shards' artifacts, as in the workflows of 0.14.0.
+fixed nor accepted. `expected_statuses` is that model. All else plays the project's owner and GitLab, whose jobs share
+only the package registry (service.sh), the shards' artifacts, and whatever a runner's cache has kept.
 """
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
 
+SERVICE = Path(__file__).resolve().with_name("service.sh")
 PROGRAM = Path(sys.argv[1]).resolve()
 SCRIPT = subprocess.check_output([str(PROGRAM), "version", "--job-script"], text=True).strip()
 RECORD_BASELINE = [str(PROGRAM), "run", "scenarios", "--param", "offset=0", "--db", "base.db", "-q", "--jobs", "1"]
@@ -63,6 +64,9 @@ class Project:
     shard_count: int = 0
     joins_values: bool = False  # --name=value
     log: str = ""
+    bugs_name: str = "bugs"
+    bugs_file: str = "bugs.lua"
+    bounds_name: str = "bounds"
 
     def condition(self, kind: str) -> str:
         spans = [fault.seeds for fault in self.faults if fault.kind == kind and not fault.is_fixed]
@@ -77,9 +81,9 @@ class Project:
         ]
         head = "seeds = 8, cluster = { members = 1 }"
         begin = 'run = function(c) local seed = param("offset", 1000000) + c:seed()'
-        Path("scenarios/bugs.lua").write_text(
-            f'scenario "bugs" {{ {head}, {begin} expect(seed > 0)\n' + "\n".join(bugs) + "\nend }\n")
-        Path("scenarios/bounds.lua").write_text(f"""scenario "bounds" {{ {head},
+        Path("scenarios", self.bugs_file).write_text(
+            f'scenario "{self.bugs_name}" {{ {head}, {begin} expect(seed > 0)\n' + "\n".join(bugs) + "\nend }\n")
+        Path("scenarios/bounds.lua").write_text(f"""scenario "{self.bounds_name}" {{ {head},
   expect = {{ {{ of = "gap", stat = "max", max = 3 }}, {{ of = "gap", stat = "count", max = 100 }},
     {{ of = "size", stat = "mean", max = 3 }} }},
   {begin}
@@ -96,50 +100,107 @@ class Project:
     def spell(self, *pairs: tuple[str, str]) -> list[str]:
         return [word for pair in pairs for word in (["=".join(pair)] if self.joins_values else pair)]
 
-    def machine(self, night: int, mishap: str, arguments: list[str], restores: bool, saves: bool) -> int:
-        shutil.rmtree("faultline-night", ignore_errors=True)
-        if restores and Path("cache").exists():
-            shutil.copytree("cache", "faultline-night")
+    def environment(self, night: int, mishap: str = "") -> dict[str, str]:
+        top = Path.cwd()
+        killer = f"{top}/killer:" if mishap == "kill" else ""
+        return dict(os.environ, PATH=f"{killer}{top}/bin:{os.environ['PATH']}", SERVICE=f"{top}/service", GITLAB_CI="true",
+                    CI_API_V4_URL="https://service.invalid", CI_PROJECT_ID="1", CI_JOB_TOKEN="token",
+                    CI_PIPELINE_SOURCE="schedule" if night else "push", CI_PIPELINE_IID=str(night),
+                    CI_COMMIT_BRANCH="main", CI_DEFAULT_BRANCH="main")
 
+    def transfer(self, night: int, option: str, folder: str = ".") -> None:
+        subprocess.run(["sh", SCRIPT, option], env=self.environment(night), cwd=folder, check=True, stdout=subprocess.DEVNULL)
+
+    def machine(self, night: int, mishap: str, arguments: list[str], folder: str = ".") -> int:
         Path("killer/faultline").write_text(KILLER.format(program=PROGRAM, seconds=self.dice.choice([0, 0.01, 0.03])))
         Path("killer/faultline").chmod(0o755)
-        folder = Path("killer" if mishap == "kill" else "bin").resolve()
-        environment = dict(os.environ, PATH=f"{folder}:{os.environ['PATH']}", FAULTLINE_NIGHT=str(night or ""))
         limit = self.dice.choice([0, 2000, 20000]) if mishap == "full disk" else resource.RLIM_INFINITY
-        done = subprocess.run(["sh", SCRIPT, *arguments], env=environment, text=True, check=False, start_new_session=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+        done = subprocess.run(["sh", SCRIPT, *arguments], env=self.environment(night, mishap), cwd=folder, text=True,
+                              check=False, start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               preexec_fn=lambda: limit_files(limit))
         self.log = done.stdout
-
-        if saves and Path("faultline-night").exists():
-            shutil.rmtree("cache", ignore_errors=True)
-            shutil.copytree("faultline-night", "cache")
         return done.returncode
 
-    def job(self, night: int, mishap: str = "") -> int:
-        """Night 0 is a push. The status is that of the last machine alone."""
-        options = self.spell(("--without", "fuzz"), ("--param", "offset=0"), ("--against", "base.db"),
-                             ("--max-regression", "20"), ("--jobs", "1"))
-        if mishap == "timeout":
-            options += self.spell(("--time", "1us"))
-        if self.shard_count == 0:
-            return self.machine(night, mishap, options, restores=True, saves=night > 0)
+    def options(self) -> list[str]:
+        return self.spell(("--without", "fuzz"), ("--param", "offset=0"), ("--against", "base.db"),
+                          ("--max-regression", "20"), ("--jobs", "1"))
 
+    def shards(self, night: int, mishap: str, options: list[str]) -> int:
         victims = range(1, self.shard_count + 1)
         if mishap in ("kill", "full disk") and self.dice.random() < 0.5:
             victims = range(1, 2)
         Path("artifacts").mkdir()
         for shard in range(1, self.shard_count + 1):
             own = self.spell(("--shard", f"{shard}/{self.shard_count}"))
-            self.machine(night, mishap if shard in victims else "", own + options, restores=True, saves=False)
+            self.machine(night, mishap if shard in victims else "", own + options)
             shutil.copytree("faultline-parts", "artifacts", dirs_exist_ok=True)
         shutil.rmtree("faultline-parts")
         Path("artifacts").rename("faultline-parts")
 
         Path("base.db").rename("elsewhere.db")
-        status = self.machine(night, "", ["--merge"], restores=False, saves=night > 0)
+        status = self.machine(night, "", ["--merge"])
         Path("elsewhere.db").rename("base.db")
         return status
+
+    def job(self, night: int, mishap: str = "") -> int:
+        """Night 0 is a push. The status is that of the last machine alone."""
+        options = self.options()
+        if mishap == "timeout":
+            options += self.spell(("--time", "1us"))
+
+        self.transfer(night, "--fetch-memory")
+        status = self.shards(night, mishap, options) if self.shard_count else self.machine(night, mishap, options)
+        self.transfer(night, "--store-memory")
+        return status
+
+    def begin_overlapping_job(self, night: int) -> None:
+        """It runs on another machine, and stores only after the next job has."""
+        self.write()
+        shutil.copytree("scenarios", "other/scenarios")
+        for name in ("base.db", "known.txt"):
+            if Path(name).exists():
+                shutil.copy(name, "other")
+        self.transfer(night, "--fetch-memory", "other")
+
+    def end_overlapping_job(self, night: int) -> int:
+        own_log = self.log
+        status = self.machine(night, "", self.options(), "other")
+        self.transfer(night, "--store-memory", "other")
+        shutil.rmtree("other")
+        self.log = own_log
+        return status
+
+    def lose_memory(self) -> str:
+        """Someone deletes the package. No later night has the same seeds."""
+        shutil.rmtree("faultline-night", ignore_errors=True)
+        Path("service/package").unlink(missing_ok=True)
+        for fault in self.faults:
+            fault.is_met = False
+        return "lost memory"
+
+    def withdraw_acceptances(self) -> str:
+        Path("known.txt").unlink(missing_ok=True)
+        for fault in self.faults:
+            if "bug" in fault.kind:
+                fault.is_open = not fault.is_fixed
+        return "withdrawal"
+
+    def rename(self, night: int) -> str:
+        """The lines of known.txt and the baseline name their scenarios, so they end with the old name."""
+        if self.dice.random() < 0.3 and all(fault.kind != "regression" for fault in self.faults):
+            self.bounds_name = f"bounds {night}"
+        else:
+            self.withdraw_acceptances()
+            self.bugs_name = f"bugs {night}"
+            if self.dice.random() < 0.3:
+                Path("scenarios", self.bugs_file).unlink()
+                self.bugs_file = f"bugs{night}.lua"
+
+        if all(fault.kind != "regression" for fault in self.faults):
+            self.write()
+            Path("base.db").unlink()
+            subprocess.run(RECORD_BASELINE, check=True, stdout=subprocess.DEVNULL)
+        return "rename"
 
     def add_fault(self, night: int, kind: str) -> None:
         first = night * 10000 + 1
@@ -164,7 +225,7 @@ class Project:
         """The owner copies the last line of the last log."""
         line = self.log.splitlines()[-1] if self.log else ""
         for slot, fault in enumerate(self.faults):
-            if line.startswith("  [scenario: bugs]") and line.endswith(f"bug {chr(ord('a') + slot)}"):
+            if line.startswith(f"  [scenario: {self.bugs_name}]") and line.endswith(f"bug {chr(ord('a') + slot)}"):
                 with open("known.txt", "a", encoding="utf-8") as known:
                     print(line, file=known)
                 fault.is_open = False
@@ -184,7 +245,7 @@ class Project:
                 fault.is_open = False
         return "new baseline"
 
-    def check(self, status: int, mishap: str, history: list[str]) -> None:
+    def check(self, status: int, mishap: str, had_memory: bool, history: list[str]) -> None:
         problem = ""
         if status not in expected_statuses(self.faults, mishap):
             problem = f"status {status} differs from the model"
@@ -192,6 +253,8 @@ class Project:
             problem = "a green log is longer than a screen"
         elif status == 1 and not mishap and "repeat it with" not in self.log.splitlines()[-4:]:
             problem = "a red log does not end with its failure"
+        elif not mishap and ("their memory is lost" in self.log) == had_memory:
+            problem = "the log does not tell whether there was a memory"
         if problem:
             sys.exit("\n".join([self.log, *history, *map(str, self.faults), f"FAIL in {Path.cwd()}: {problem}"]))
 
@@ -202,6 +265,7 @@ def play(seed: int, counts: Counter[str]) -> None:
     for folder in ("scenarios", "bin", "killer"):
         Path(folder).mkdir()
     Path("bin/faultline").symlink_to(PROGRAM)
+    Path("bin/curl").symlink_to(SERVICE)
     project.write()
     subprocess.run(RECORD_BASELINE, check=True, stdout=subprocess.DEVNULL)
 
@@ -216,6 +280,19 @@ def play(seed: int, counts: Counter[str]) -> None:
         if dice.random() < 0.2:
             project.joins_values = not project.joins_values
             events.append("spelling")
+        events += [project.rename(night) if dice.random() < 0.2 else "",
+                   project.withdraw_acceptances() if dice.random() < 0.1 else "",
+                   project.lose_memory() if dice.random() < 0.04 else ""]
+        if dice.random() < 0.5:
+            shutil.rmtree("faultline-night", ignore_errors=True)
+            events.append("lost cache")
+
+        # The overlapping job is a push, or a night whose seeds have no fault.
+        overlapping = dice.choice([0, night + 100]) if dice.random() < 0.25 else None
+        statuses_before = expected_statuses(project.faults, "")
+        if overlapping is not None:
+            project.begin_overlapping_job(overlapping)
+            events.append("overlapping night" if overlapping else "overlapping push")
 
         # Only a typo makes it certain that a night has not met its new fault.
         mishap = dice.choice(MISHAPS) if dice.random() < 0.25 else ""
@@ -225,17 +302,21 @@ def play(seed: int, counts: Counter[str]) -> None:
             events.append(project.faults[-1].kind)
 
         project.write(mishap)
+        had_memory = Path("service/package").exists()
         status = project.job(night, mishap)
         events = [event for event in [*events, mishap] if event]
         history.append(f"seed {seed}, night {night}: {', '.join(events)}: status {status}")
-        project.check(status, mishap, history)
+        project.check(status, mishap, had_memory, history)
+        if overlapping is not None and project.end_overlapping_job(overlapping) not in statuses_before:
+            sys.exit("\n".join([*history, f"FAIL in {Path.cwd()}: the overlapping job's status differs from the model"]))
         counts.update([*events, "red nights" if status else "green nights"])
 
         if dice.random() < 0.15:
             project.write()
+            had_memory = Path("service/package").exists()
             status, mishap = project.job(0), ""
             history.append(f"seed {seed}, a push: status {status}")
-            project.check(status, "", history)
+            project.check(status, "", had_memory, history)
             counts["pushes"] += 1
 
 

@@ -4,6 +4,7 @@
 # folder beside jobs/, repository/, artifacts/ and results/.
 all=$(dirname "$PWD")
 status=0 cached=''
+export SERVICE="$all/service" PATH="$all/jobs/bin:$PATH" # That folder has service.sh as curl.
 IFS= # Names and patterns may contain spaces.
 
 # job NAME WHEN [NEEDED…]: decide whether the job runs.
