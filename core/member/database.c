@@ -3,7 +3,6 @@
 
 #include "core/base/crc32c.h"
 #include "core/member/answers.h"
-#include "core/member/lessor.h"
 #include "core/member/self.h"
 
 enum {
@@ -131,7 +130,6 @@ void member_database_done(struct member *member, uint64_t token, enum disk_statu
     } else if (token == TOKEN_COMMITTED) {
         member->database.is_committing = false;
         member_apply_wake(member);
-        member_lessor_store_committed(member);
     }
 }
 

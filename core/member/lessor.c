@@ -464,8 +464,12 @@ static void retry_calls(struct member *member)
     }
 }
 
-void member_lessor_store_committed(struct member *member)
+void member_lessor_follow_commit(struct member *member)
 {
+    if (member_database_is_committing(member)) {
+        return;
+    }
+
     for (uint32_t slot = 0; slot < member->lessor.forward_count; slot++) {
         struct member_forward *waiting = &member->lessor.forwards[slot];
         if (waiting->awaits_commit) {

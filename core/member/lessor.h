@@ -12,8 +12,8 @@ void member_lease_answered(struct member *member, const struct wire_response *re
 void member_lease_confirmed(struct member *member, const struct member_read *read);
 /* This member has applied a checkpoint of 0: the lease's renewals and periodic checkpoints go on. */
 void member_lease_checkpoint_cleared(struct member *member, int64_t lease);
-/* Renewals that have waited for that commit go on. */
-void member_lessor_store_committed(struct member *member);
+/* If the store's commit has ended, the renewals that have waited for it go on. */
+void member_lessor_follow_commit(struct member *member);
 /* Renewals that wait for a checkpoint are tried again. */
 void member_lessor_leader_changed(struct member *member);
 /* The connection of one forwarded call, or all connections to a peer, were reset. Those calls are tried again. */

@@ -480,6 +480,7 @@ void member_disk_done(struct member *member, uint64_t now_ns, uint64_t token, en
             member_storage_done(member, token, status);
         } else {
             member_database_done(member, token, status);
+            member_lessor_follow_commit(member);
         }
         if (!member->is_stopped && member->boot.is_over) {
             tick_late(member);
