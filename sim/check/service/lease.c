@@ -639,6 +639,8 @@ void check_lapsed(struct check *check, uint64_t now, uint32_t client, int64_t le
         }
         uint64_t ttl_ns = record ? (uint64_t)record->ttl_s * SECOND_NS : 0;
         if (check_stream_was_blocked(check, now, client, since_ns, ttl_ns)) {
+            check_limit(check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(LEASE),
+                        "a client lost a lease whose renewal had waited behind others on its stream");
             return;
         }
     }
