@@ -95,7 +95,7 @@ static uint64_t members_with_role(lua_State *lua, const char *role)
         members |= strcmp(roles[member - 1], role) == 0 ? script_member_bit(member) : 0;
     }
     if (members == 0) {
-        script_argument_error(lua, 2, "c:members(name)", "a site, or one of the driver's roles");
+        script_refuse_member_or_site(lua, 2, "c:members(name)", "a site, or one of the driver's roles");
     }
     return members;
 }

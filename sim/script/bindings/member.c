@@ -2,6 +2,7 @@
 #include "sim/script/bindings/member.h"
 
 #include "core/host.h"
+#include "sim/base/text.h"
 #include "sim/script/api.h"
 #include "sim/script/arguments.h"
 #include "sim/script/assertions.h"
@@ -116,11 +117,23 @@ static sim_machine_number member_at(lua_State *lua, int index, const char *call)
     return lua_type(lua, index) == LUA_TSTRING ? member_named(run->world, lua_tostring(lua, index)) : 0;
 }
 
+void script_refuse_member_or_site(lua_State *lua, int index, const char *call, const char *expected)
+{
+    const struct sim_site_options *sites = &sim_world_options(script_run_check(lua, call)->world)->sites;
+    char list[SCRIPT_TEXT_MAX];
+    struct sim_text text = sim_text_in(list, sizeof list);
+    sim_text_add(&text, "%s", expected);
+    for (uint32_t site = 0; lua_type(lua, index) == LUA_TSTRING && site < sites->count; site++) {
+        sim_text_add(&text, "%s%s", site == 0 ? "; the sites are " : ", ", sites->names[site]);
+    }
+    script_argument_error(lua, index, call, list);
+}
+
 sim_machine_number script_check_member(lua_State *lua, int index, const char *call)
 {
     sim_machine_number member = member_at(lua, index, call);
     if (member == 0) {
-        script_argument_error(lua, index, call, "a member, its number or its name");
+        script_refuse_member_or_site(lua, index, call, "a member, its number or its name");
     }
     return member;
 }

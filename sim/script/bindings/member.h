@@ -16,6 +16,8 @@ uint64_t script_check_members(lua_State *lua, int index, const char *call);
 sim_machine_number script_check_machine(lua_State *lua, int index, const char *call);
 /* The number, from 1, of the site whose name stands at `index`; 0 for any other value. A member's name goes first. */
 uint32_t script_site_at(lua_State *lua, int index);
+/* Raises the error of a wrong argument. A string may be a misspelt site, so the error then lists the sites. */
+void script_refuse_member_or_site(lua_State *lua, int index, const char *call, const char *expected);
 /* The members of a site, as bits by number. */
 uint64_t script_site_members(lua_State *lua, uint32_t site);
 
