@@ -128,7 +128,8 @@ static void choose(struct choice *choice, const struct script_observation *obser
     if (observation->is_wait && question.topic == DIAGNOSIS_OF_PROGRESS) {
         question.subject = choice->failed->awaited_members;
     }
-    if (observation->failed_call != 0) {
+    if (observation->failed_call != 0 &&
+        !diagnosis_has_succeeded_later(choice->diagnosis, observation->failed_call)) {
         bool has_failed = diagnosis_has_failed(choice->diagnosis, question);
         if (has_failed ? observation->is_follow_up : choice->failed->has_got_error) {
             question.subject = observation->failed_call;

@@ -84,6 +84,8 @@ bool diagnosis_is_revocation_requested(const struct diagnosis *diagnosis, int64_
 
 /* Is the question about a call or a lock that has failed, or is still open? */
 bool diagnosis_has_failed(const struct diagnosis *diagnosis, struct diagnosis_question question);
+/* Has the client repeated this failed call, on the same line, with success? Calls on keys are never repeats. */
+bool diagnosis_has_succeeded_later(const struct diagnosis *diagnosis, uint32_t failed_call);
 /* May this call or lock bear on a condition that fails now, although the condition is not known to depend on it? Not if
  * it is in flight and not yet late, nor if later requests have made it history. */
 bool diagnosis_may_matter(const struct diagnosis *diagnosis, struct diagnosis_question question);

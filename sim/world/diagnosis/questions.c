@@ -302,6 +302,21 @@ bool diagnosis_has_failed(const struct diagnosis *diagnosis, struct diagnosis_qu
                                       sim_world_now(diagnosis->world));
 }
 
+bool diagnosis_has_succeeded_later(const struct diagnosis *diagnosis, uint32_t failed_call)
+{
+    const struct diagnosis_call *failed = &diagnosis->calls.items[failed_call - 1];
+    for (const struct diagnosis_call *call = failed + 1;
+         call < diagnosis->calls.items + diagnosis->calls.count; call++) {
+        bool is_repeat =
+            call->client == failed->client && call->line == failed->line && call->kind == failed->kind;
+        if (is_repeat && call->kind != WIRE_KV &&
+            diagnosis_is_acknowledged(call, sim_world_now(diagnosis->world))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A success of the same client outdates a failure. So does any client's success long after a refusal, since a refusal
  * concerns only its own request. A member that could not serve may have kept a task from its work for good. */
 static bool is_outdated(const struct diagnosis *diagnosis, const struct diagnosis_call *old, uint64_t time_ns)

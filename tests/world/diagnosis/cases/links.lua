@@ -514,3 +514,9 @@ scenario "a fuzzer's wait for a member" { tags = { "fuzzer" }, run = function(c)
   local index = leader.commit
   eventually(function() return f.applied > index end, { within = 2*s })
 end }
+
+scenario "an addition that succeeded on a retry" { run = function(c)
+  c:await_healthy()
+  local m = c:add_member { start = false } -- why: m4 was added at line @
+  expect(c:client { endpoints = m }:get("k") == nil) -- never: unhealthy cluster
+end }
