@@ -376,3 +376,16 @@ scenario "churn" {
     sleep(30*s)
   end,
 }
+
+scenario "a learner that was sent entries, but has none of them, is not promoted" {
+  seeds = 3, cluster = { members = 3, learners = 1 }, network = { tcp = false },
+  run = function(c)
+    c:await_healthy()
+    local learner, cli = c[4], c:client { endpoints = c:leader() }
+    sleep(6*s)
+    c:cut(learner, { c[1], c[2], c[3] })
+    for i = 1, 50 do expect(cli:put("k", tostring(i))) end
+    expect(c:promote(learner) == false)
+    c:heal()
+  end,
+}

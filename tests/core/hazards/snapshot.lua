@@ -171,3 +171,17 @@ for away, needs in pairs { [300] = false, [700] = true } do
     end,
   }
 end
+
+scenario "a member that returns to an idle cluster gets its snapshot" {
+  seeds = 5, network = { tcp = false },
+  cluster = { catchup_entries = 1 }, -- The leader cuts its log before its first snapshot.
+  run = function(c)
+    c:await_healthy()
+    local follower, cli = c:followers()[1], c:client { endpoints = c:leader() }
+    c:isolate(follower) -- A restart would propose an entry.
+    for i = 1, 300 do expect(cli:put("k", tostring(i))) end
+    sleep(2*s)
+    c:heal()
+    eventually(function() return follower.revision == c:leader().revision end, { within = 5*s })
+  end,
+}
