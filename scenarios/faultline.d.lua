@@ -1449,6 +1449,10 @@ function scenario(name) end
 ---@return fun(options: faultline.scenario_options)
 function experiment(name) end
 
+---`fuzzer "name" { options=, setup=, steps=, cases=, invariants=, … }`: declare a scenario that runs your own steps and invariants under random faults
+---@return fun(options: table)
+function fuzzer(name) end
+
 ---`lock_check{program, …, acquired=, working=, accept=, within=}`: declare the scenarios that test a program's lock or election
 ---@param options? faultline.lock_check_options
 function lock_check(options) end

@@ -8,6 +8,7 @@
 #include "sim/campaign/ignored.h"
 #include "sim/campaign/memory.h"
 #include "sim/script/comparison/comparison.h"
+#include "sim/script/params.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/posix_run.h"
 
@@ -103,10 +104,12 @@ bool campaign_fuzzer_params_exist(const struct campaign_plan *plan,
         }
     }
 
+    const bool is_core = !sim_target_can(sim_target_or_default(options->target), SIM_CAN_PROCESSES);
     const char *unknown = NULL;
     for (uint32_t slot = 0; !unknown && slot < options->param_count; slot++) {
         const char *name = options->params[slot].name;
-        if (!has_name(&names, name) && (is_word(name) || !has_users_text)) {
+        bool is_option = is_core && script_option_is_for_any_fuzzer(name);
+        if (!has_name(&names, name) && !is_option && (is_word(name) || !has_users_text)) {
             unknown = name;
         }
     }

@@ -18,6 +18,7 @@ struct untried_list {
     const struct campaign *campaign;
     uint32_t fuzzer; /* A bit of enum sim_fault_user. */
     bool is_native;
+    bool has_own_steps; /* An author's fuzzer has only the faults of c:nemesis. */
     struct campaign_untried *items;
     size_t count;
 };
@@ -167,7 +168,12 @@ static void add_entry(struct untried_list *list, const struct inventory_entry *e
         return;
     }
 
-    if (list->is_native && needs_simulation(entry)) {
+    if (list->has_own_steps) {
+        bool is_fault = entry->group == INVENTORY_FAULT && cell.rule != INVENTORY_NEEDS;
+        if (is_fault && (sim_fault_row(entry->kind)->users & SIM_BY_NEMESIS)) {
+            add_untried(list, item, name, "pass --faults");
+        }
+    } else if (list->is_native && needs_simulation(entry)) {
         add_untried(list, item, name, "leave out --native");
     } else if (cell.rule == INVENTORY_DRAWN) {
         add_for_seeds(list, CAMPAIGN_OF_INVENTORY, name);
@@ -257,6 +263,7 @@ struct campaign_untried *campaign_untried_list(const struct campaign *campaign, 
         return NULL;
     }
     list.is_native = sum_of(&list, CHECK_EVIDENCE_INVENTORY, INVENTORY_NATIVE, NULL) > 0;
+    list.has_own_steps = sum_of(&list, CHECK_EVIDENCE_INVENTORY, INVENTORY_OWN_STEPS, NULL) > 0;
 
     size_t entry_count = 0;
     const struct inventory_entry *entries = inventory_entries(&entry_count);

@@ -106,6 +106,7 @@ static const struct {
     {"", "empirical", "distribution"},
     {"", "quantile", "duration"},
     {"", "scenario", "fun(options: scenario_options)"},
+    {"", "fuzzer", "fun(options: table)"},
     {"", "experiment", "fun(options: scenario_options)"},
     {"cluster", "members", "member[]"},
     {"cluster", "leaders", "member[]"},

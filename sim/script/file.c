@@ -88,7 +88,8 @@ enum script_file_form script_form_of(const struct script_file *file)
     }
     for (const struct script_symbol *global = tree->globals; global; global = global->next_global) {
         const struct script_node *use = global->uses;
-        bool declares = script_node_is_global(use, "scenario") || script_node_is_global(use, "experiment");
+        bool declares = script_node_is_global(use, "scenario") || script_node_is_global(use, "experiment") ||
+                        script_node_is_global(use, "fuzzer");
         if (declares && !script_node_function(use)) {
             return SCRIPT_FORM_DECLARATIONS;
         }

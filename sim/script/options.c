@@ -291,6 +291,35 @@ static struct script_path push_key(lua_State *lua, int index, const struct scrip
     return script_path_in(path, key);
 }
 
+/* A fuzzer's cases are written for its own members and their start, so those stay its choice. */
+bool script_option_is_for_any_fuzzer(const char *name)
+{
+    static const char *const structural[] = {"members", "learners", "start", "member"};
+    for (size_t slot = 0; slot < COUNT(structural); slot++) {
+        if (strcmp(structural[slot], name) == 0) {
+            return false;
+        }
+    }
+    for (size_t slot = 0; slot < COUNT(cluster_keys); slot++) {
+        if (strcmp(cluster_keys[slot].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* --param sets each cluster option that the fuzzer has not asked for itself. Its table is on top of the stack. */
+static void override_fuzzers_options(lua_State *lua)
+{
+    const struct script_state *state = script_state_of(lua);
+    for (size_t slot = 0; state->param_count > 0 && slot < COUNT(cluster_keys); slot++) {
+        const struct script_key *key = &cluster_keys[slot];
+        if (script_option_is_for_any_fuzzer(key->name) && !script_param_is_read(lua, key->name)) {
+            script_param_override(lua, key->name, key->type == SCRIPT_BOOL);
+        }
+    }
+}
+
 /* The same of a table that may depend on the point of an experiment's grid. */
 static struct script_path push_table(lua_State *lua, int index, int point, const struct script_path *path,
                                      const char *key)
@@ -304,7 +333,11 @@ static struct script_path push_table(lua_State *lua, int index, int point, const
         lua_call(lua, 1, 1);
     }
     if (strcmp(key, "cluster") == 0 && script_target(lua)->apps) { /* Only real programs have such a disk. */
-        script_param_override_flag(lua, "strict_names");
+        script_param_override(lua, "strict_names", true);
+    }
+    if (strcmp(key, "cluster") == 0 && script_table_is_fuzzer(lua, index) &&
+        !sim_target_can(script_target(lua), SIM_CAN_PROCESSES)) {
+        override_fuzzers_options(lua);
     }
     script_description_prevail(lua, index, key);
     script_tape_option(lua, key);

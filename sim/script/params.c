@@ -82,18 +82,27 @@ static void push_typed(lua_State *lua, const struct script_param *given, const c
     }
 }
 
+bool script_param_is_read(lua_State *lua, const char *name)
+{
+    const struct script_state *state = script_state_of(lua);
+    for (uint32_t i = 0; i < state->drawn_count; i++) {
+        if (strcmp(state->drawn[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Records the first use of a parameter, whose value is on top of the stack. */
 static void record_use(lua_State *lua, const char *name)
 {
     struct script_state *state = script_state_of(lua);
+    if (script_param_is_read(lua, name)) {
+        return;
+    }
+
     script_push_tostring(lua, -1);
     const char *value = lua_tostring(lua, -1);
-    for (uint32_t i = 0; i < state->drawn_count; i++) {
-        if (strcmp(state->drawn[i].name, name) == 0) {
-            lua_pop(lua, 1);
-            return;
-        }
-    }
     if (state->drawn_count == state->drawn_capacity) {
         size_t old_size = state->drawn_capacity * sizeof *state->drawn;
         state->drawn_capacity = state->drawn_capacity == 0 ? 32 : state->drawn_capacity * 2;
@@ -140,7 +149,7 @@ int script_call_param(lua_State *lua)
     return 1;
 }
 
-void script_param_override_flag(lua_State *lua, const char *name)
+void script_param_override(lua_State *lua, const char *name, bool is_flag)
 {
     if (!find_given(lua, name)) {
         return;
@@ -152,8 +161,10 @@ void script_param_override_flag(lua_State *lua, const char *name)
     if (lua_istable(lua, -1)) {
         lua_pushcfunction(lua, script_call_param);
         (void)lua_pushstring(lua, name);
-        lua_pushboolean(lua, false);
-        lua_call(lua, 2, 1);
+        if (is_flag) {
+            lua_pushboolean(lua, false);
+        }
+        lua_call(lua, 1 + is_flag, 1);
         lua_setfield(lua, -2, name);
     }
 }

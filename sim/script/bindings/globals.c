@@ -11,6 +11,7 @@
 #include "sim/script/deployment/compose.h"
 #include "sim/script/dist.h"
 #include "sim/script/faults/fuzz.h"
+#include "sim/script/faults/fuzzer.h"
 #include "sim/script/faults/kinds.h"
 #include "sim/script/handle.h"
 #include "sim/script/lock_check/lock_check.h"
@@ -463,6 +464,11 @@ static int call_random_fault(lua_State *lua)
 static int call_regression(lua_State *lua)
 {
     return script_call_regression(lua);
+}
+
+static int call_fuzzer(lua_State *lua)
+{
+    return script_call_fuzzer(lua);
 }
 
 static int call_client_check(lua_State *lua)

@@ -74,7 +74,7 @@ int script_call_description(lua_State *lua)
     return 1;
 }
 
-static bool is_fuzzer(lua_State *lua, int index)
+bool script_table_is_fuzzer(lua_State *lua, int index)
 {
     int top = lua_gettop(lua);
     bool has_tag = false;
@@ -98,7 +98,7 @@ void script_description_prevail(lua_State *lua, int index, const char *key)
 {
     int drawn = lua_gettop(lua);
     bool is_hardware = strcmp(key, "network") == 0 || strcmp(key, "disk") == 0;
-    if (!is_hardware || !lua_istable(lua, drawn) || !is_fuzzer(lua, index) ||
+    if (!is_hardware || !lua_istable(lua, drawn) || !script_table_is_fuzzer(lua, index) ||
         !script_description_push(lua, key)) {
         return;
     }

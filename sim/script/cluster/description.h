@@ -18,6 +18,8 @@ void script_description_open(lua_State *lua);
 /* Pushes the description, or its value under `key` unless that is NULL. Returns false, and pushes nothing, if there is
  * none. */
 bool script_description_push(lua_State *lua, const char *key);
+/* Whether the table of a scenario, at `index`, has the tag of a fuzzer. */
+bool script_table_is_fuzzer(lua_State *lua, int index);
 /* A fuzzer draws its network and disks, where the description says nothing. If the scenario at `index` is one, this
  * replaces its table for `key`, on top of the stack, by a copy without what the description has. */
 void script_description_prevail(lua_State *lua, int index, const char *key);

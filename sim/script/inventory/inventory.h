@@ -9,10 +9,11 @@
 #ifndef SIM_SCRIPT_INVENTORY_INVENTORY_H
 #define SIM_SCRIPT_INVENTORY_INVENTORY_H
 
-#include "sim/world/target/target.h"
 #include "sim/world/faults/table.h"
+#include "sim/world/target/target.h"
 
 #define INVENTORY_NATIVE "native" /* A further subject of the evidence INVENTORY. */
+#define INVENTORY_OWN_STEPS "own steps"
 /* Begins the key of an entry that a fuzzer names with reached(), such as a path, a sequence or a feature of etcd. */
 #define INVENTORY_CASE_PREFIX "case "
 

@@ -113,6 +113,10 @@ void inventory_conclude(const struct script_run *run)
         check_evidence_count(check, CHECK_EVIDENCE_INVENTORY, INVENTORY_NATIVE, 1);
     }
 
+    if (script_scenario_has_own_steps(run->scenario)) {
+        check_evidence_count(check, CHECK_EVIDENCE_INVENTORY, INVENTORY_OWN_STEPS, 1);
+    }
+
     char key[INVENTORY_KEY_MAX];
     enum inventory_column column = inventory_column_of(fuzzer);
     uint64_t offered = deciding_capabilities(column) & target->capabilities;

@@ -22,6 +22,11 @@ bool script_scenario_is_fuzzer(const struct script_scenario *scenario)
     return has_tag(scenario, "swarm");
 }
 
+bool script_scenario_has_own_steps(const struct script_scenario *scenario)
+{
+    return has_tag(scenario, "own-steps");
+}
+
 bool script_scenario_is_any_fuzzer(const struct script_scenario *scenario)
 {
     return script_scenario_is_fuzzer(scenario) || has_tag(scenario, "fuzzer");

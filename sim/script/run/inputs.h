@@ -25,6 +25,8 @@ void script_input_wanted(struct lua_State *lua, enum check_evidence_kind count, 
 /* A fuzzer makes its choices at random, and counts on only some of them having an effect. */
 bool script_is_fuzzer(const struct script_run *run);
 bool script_scenario_is_fuzzer(const struct script_scenario *scenario);
+/* Whether an author has declared it with `fuzzer`. */
+bool script_scenario_has_own_steps(const struct script_scenario *scenario);
 /* Also the fuzzers of deployments and the rows of checks. Strict rules treat those like a user's scenario. */
 bool script_scenario_is_any_fuzzer(const struct script_scenario *scenario);
 bool script_has_recorded(const struct script_run *run, const char *metric);

@@ -1,0 +1,209 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- `fuzzer "name" {…}`: a scenario that is made from an author's rows of options, steps, cases and invariants.
+--
+-- A seed draws its options, boots, and takes one case. The default case starts random steps under c:nemesis. Each
+-- step is a task of its own, so steps overlap each other and the faults. The invariants are checked after each step,
+-- and again when all faults have ended. The audit comes last.
+local require = ...
+local native = require "native"
+local choose, choose_evenly, expect, ipairs, now, offers = choose, choose_evenly, expect, ipairs, now, offers
+local pairs, param, random, reached, sleep, spawn, type = pairs, param, random, reached, sleep, spawn, type
+
+local FAULTS = { "crash", "power_off", "stop", "pause", "isolate", "partition", "cut", "delay", "disk_stall" }
+local RANDOM_CASE = "random"
+local DURATION, LONGEST_FAULT = 20, 4 -- In election timeouts.
+local OPEN_STEPS_MAX = 16 -- An outage would otherwise pile up steps that wait.
+
+---@class fuzzer.row a step or a case
+---@field weight integer
+---@field needs? string a capability
+---@field act fun(run: table, m: faultline.member?)
+
+-- --- the declaration ---
+
+---@type fun(place: string, found: any, expected: string)
+local function check_table(place, found, expected)
+  if type(found) ~= "table" then native.wrong(found, "fuzzer: " .. place, expected) end
+end
+
+---A row is a function, or a table with that function under `field`.
+---@type fun(place: string, given: any, field: string): fuzzer.row
+local function read_row(place, given, field)
+  if type(given) == "function" then return { weight = 1, act = given } end
+
+  check_table(place, given, ("a function, or a table with %s, weight and needs"):format(field))
+  for key in pairs(given) do
+    if key ~= field and key ~= "weight" and key ~= "needs" then
+      native.wrong(key, "fuzzer: " .. place, ("one of the fields %s, weight and needs"):format(field))
+    end
+  end
+  local weight = given.weight or 1
+  if type(given[field]) ~= "function" then
+    native.wrong(given[field], ("fuzzer: %s.%s"):format(place, field), "a function")
+  end
+  if math.type(weight) ~= "integer" or weight < 1 or weight > 100 then
+    native.wrong(weight, ("fuzzer: %s.weight"):format(place), "an integer from 1 to 100")
+  end
+  return { weight = weight, needs = given.needs, act = given[field] }
+end
+
+---@param group string
+---@param given any
+---@param field string
+---@return table<string, fuzzer.row>
+local function read_rows(group, given, field)
+  local rows = {}
+  check_table(group, given, "a table by name")
+  for name, row in pairs(given) do
+    if type(name) ~= "string" then native.wrong(name, "fuzzer: " .. group, "a name for each row") end
+    rows[name] = read_row(group .. "." .. name, row, field)
+  end
+  return rows
+end
+
+---@param rows table<string, fuzzer.row>
+---@return string[] names of those that the target can run, each as often as its weight
+local function deck_of(rows)
+  local deck = {}
+  for name, row in pairs(rows) do
+    for _ = 1, (not row.needs or offers(row.needs)) and row.weight or 0 do table.insert(deck, name) end
+  end
+  return deck
+end
+
+---@param options any
+---@param fixed any the scenario's `cluster`
+---@return table cluster
+local function draw_cluster(options, fixed)
+  local cluster = {}
+  check_table("options", options, "a table such as { members = { 3, 5 } }")
+  check_table("cluster", fixed, "a table")
+  for name, value in pairs(fixed) do cluster[name] = value end
+  for name, values in pairs(options) do
+    if type(values) ~= "table" or #values == 0 then
+      native.wrong(values, "fuzzer: options." .. name, "a list of values")
+    end
+    cluster[name] = param(name, choose_evenly(name, values))
+  end
+  return cluster
+end
+
+-- --- a run ---
+
+---Each seed has only some kinds, so that one frequent failure does not end every run.
+---@param c faultline.cluster
+---@return string[]
+local function draw_faults(c)
+  local requested, kinds = requested_faults() or "all", {}
+  if requested ~= "all" then
+    for kind in (requested == "none" and "" or requested):gmatch "[^,]+" do table.insert(kinds, kind) end
+    return kinds
+  end
+
+  local tolerated = {}
+  for _, kind in ipairs(FAULTS) do
+    local applies = c:tolerates(kind) and #c >= fault_kinds()[kind].members
+    if applies then table.insert(tolerated, kind) end
+    if choose_evenly("fault " .. kind, { true, false }) and applies then table.insert(kinds, kind) end
+  end
+  if #kinds == 0 and #tolerated > 0 then kinds[1] = choose(tolerated) end
+  return kinds
+end
+
+---@type fun(group: string, name: string, has_run: boolean)
+local function count_row(group, name, has_run)
+  reached(("the %s \"%s\" ran"):format(group, name), has_run, group .. " " .. name)
+end
+
+---@param run table
+---@param steps table<string, fuzzer.row>
+---@param check fun()
+local function take_random_steps(run, steps, check)
+  local c, deck, open_count = run.c, deck_of(steps), 0
+  local during, kinds = param("duration", DURATION * E), draw_faults(c)
+  local stop = now() + during
+  if #kinds > 0 then
+    c:nemesis { kinds = kinds, during = during, every = { E / 10, 4 * E }, heal_after = { E / 10, LONGEST_FAULT * E } }
+  end
+
+  while now() < stop do
+    sleep(random() * choose { E / 100, E / 10, E / 2 })
+    if #deck > 0 and open_count < OPEN_STEPS_MAX then
+      local name, m = choose(deck), choose(c:members())
+      open_count = open_count + 1
+      spawn(function()
+        steps[name].act(run, m)
+        open_count = open_count - 1
+        count_row("step", name, true)
+        check()
+      end)
+    end
+  end
+
+  sleep(LONGEST_FAULT * E)
+  while open_count > 0 do sleep(E / 4) end
+end
+
+---@param c faultline.cluster
+---@return table run what the author's functions share
+local function new_run(c)
+  local clients = {}
+  local function client(m)
+    clients[m] = clients[m] or c:client { endpoints = m, timeout = 3 * E, reconnect = E }
+    return clients[m]
+  end
+  return { c = c, client = client }
+end
+
+local OWN_FIELDS = { options = true, setup = true, steps = true, cases = true, invariants = true }
+
+---@param name string
+---@param given table
+return function(name, given)
+  local steps = read_rows("steps", given.steps or {}, "act")
+  local cases = read_rows("cases", given.cases or {}, "run")
+  local invariants = read_rows("invariants", given.invariants or {}, "check")
+  local setup = given.setup and read_row("setup", given.setup, "run")
+  if given.run then native.wrong(given.run, "fuzzer: run", "steps or cases in its place") end
+  if cases[RANDOM_CASE] then native.wrong(RANDOM_CASE, "fuzzer: cases", "another name than the default case's") end
+  if not (next(steps) or next(cases)) then native.wrong(nil, "fuzzer: steps", "at least one step or case") end
+
+  local deck, values = deck_of(cases), { RANDOM_CASE }
+  for case in pairs(cases) do table.insert(values, case) end
+  for _ = 1, next(steps) and math.max(#deck, 1) or 0 do table.insert(deck, RANDOM_CASE) end
+  declare_param("case", { values = values })
+
+  local options = { seeds = { core = 200, server = 20 }, limit = 3600 }
+  for key, value in pairs(given) do
+    if not OWN_FIELDS[key] then options[key] = value end
+  end
+  check_table("tags", given.tags or {}, "a list of strings")
+  options.tags = { "swarm", "own-steps", table.unpack(given.tags or {}) }
+  options.cluster = draw_cluster(given.options or {}, given.cluster or {})
+
+  function options.run(c)
+    for step in pairs(steps) do count_row("step", step, false) end
+    for case in pairs(cases) do count_row("case", case, false) end
+    if #deck == 0 then not_applicable("the target lacks what each case needs") end
+
+    local run = new_run(c)
+    local function check()
+      for text, row in pairs(invariants) do
+        if not row.needs or offers(row.needs) then expect(row.act(run) ~= false, text) end
+      end
+    end
+
+    c:await_healthy()
+    if setup then setup.act(run) end
+    local case = param("case", choose_evenly("case", deck))
+    if case == RANDOM_CASE then
+      take_random_steps(run, steps, check)
+    else
+      cases[case].act(run)
+      count_row("case", case, true)
+    end
+    check()
+    if case == RANDOM_CASE then c:audit { steps = { "catch_up", "serve" } } end
+  end
+  scenario(name)(options)
+end

@@ -1,0 +1,64 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# test rows: PROGRAM rows
+# test options (slow): PROGRAM options
+# fuzzer.sh PROGRAM rows|options: an author's fuzzer, and the options of the core's default fuzzers.
+set -eu
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../../helpers.sh"
+
+# fuzzes STATUS PATTERN FIELDS [ARGUMENT…]
+fuzzes() {
+    echo "fuzzer 'own' { $3 }" >own.lua
+    wanted=$1 text=$2
+    shift 3
+    gives "$wanted" "$text" fuzz own.lua --jobs 1 "$@"
+}
+
+rows() {
+    put='put = function(run, m) run.count = run.count + 1; run.client(m):put("k", tostring(run.count)) end'
+    setup='setup = function(run) run.count = 0 end'
+
+    test_case "steps run under faults, and an invariant fails by an assertion or its result"
+    fuzzes 0 '^faults injected: ' "$setup, steps = { $put }" --seeds 4
+    fuzzes 1 'run.count < 5' "$setup, steps = { $put }, invariants = { few = function(run) expect(run.count < 5) end }" --seed 1
+    fuzzes 1 'few writes' "$setup, steps = { $put }, invariants = { ['few writes'] = function(run) return run.count < 5 end }" --seed 1
+
+    test_case "--faults replaces the drawn kinds, and the report names the others"
+    fuzzes 0 '^faults injected: [0-9]* pause$' "$setup, steps = { $put }" --seeds 2 --faults pause
+    has '^not tried: crash, .*(pass --faults)'
+
+    test_case "seeds take each value of an option, and a parameter pins it"
+    five="$setup, options = { members = { 3, 5 } }, steps = { $put }, invariants = { small = function(run) expect(#run.c == 3) end }"
+    fuzzes 1 '2 seeds, 1 violated' "$five" --seeds 2
+    fuzzes 0 '1 held' "$five" --seeds 2 --param members=3
+
+    test_case "a case takes half of the seeds"
+    cases="$setup, steps = { $put }, cases = { broken = function(run) run.c:leader():crash(); expect(run.count > 0) end }"
+    fuzzes 1 '4 seeds, 2 violated' "$cases" --seeds 4
+    fuzzes 0 'not tried: .*case broken' "$cases" --seeds 2 --param case=random
+    fuzzes 2 'expected one of random, broken' "$cases" --param case=brokn
+
+    test_case "a step that the target cannot run is not tried"
+    fuzzes 0 'not tried: .*step never' "$setup, steps = { $put, never = { needs = 'processes', act = error } }" --seeds 2
+
+    test_case "a wrong row is refused with its place"
+    fuzzes 2 'own.lua:1: fuzzer: steps.a: found "wieght"' 'steps = { a = { wieght = 2, act = print } }'
+    fuzzes 2 'own.lua:1: fuzzer: steps.a.weight' 'steps = { a = { weight = 0, act = print } }'
+    fuzzes 2 'own.lua:1: fuzzer: options.members' "options = { members = 3 }, steps = { $put }"
+    fuzzes 2 'at least one step or case' "$setup"
+}
+
+options() {
+    test_case "an option that no fuzzer draws changes the runs of each"
+    gives 0 '4 held' fuzz --seed 1 --jobs 1 --db usual.db
+    gives 0 '4 held' fuzz --seed 1 --jobs 1 --db variant.db --param tick=5ms
+    is "runs that are the same" 0 "$(sqlite3 usual.db "ATTACH 'variant.db' AS other;
+        SELECT count(*) FROM run WHERE digest IN (SELECT digest FROM other.run)")"
+
+    test_case "a wrong value is refused"
+    gives 2 'expected true or false' fuzz --seed 1 --param lease_fencing=perhaps
+}
+
+"$2"
+finish
