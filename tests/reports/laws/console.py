@@ -19,7 +19,7 @@ def test_the_brief_layout_cuts_names_between_characters():
     write("a.lua", scenario("é" * 110) + scenario("b", body="expect(false)") + scenario("unfit", "needs = { 'processes' },"))
     printed = run(1, "a.lua", "--brief")
     assert re.search(r"held +é{60,109}…", printed)
-    lacks(printed, "unfit")
+    assert re.search(r"did not run.*\n  unfit", printed), printed
 
 
 def test_claims_name_the_common_folder_of_their_scenarios():
