@@ -74,10 +74,11 @@ table 0 'The new member served after [12][0-9]\.[0-9] s' --filter replaced
 
 test_case "etcd's settings"
 describe ''
-printf '%s\n' 'election-timeout: 300' 'max-txn-opts: 5' 'snapshot-count: many' \
+printf '%s\n' 'election-timeout: 300' 'max-txn-opts: 5' 'snapshot-count: 1000' \
     'initial-cluster: a=http://a:2380,b=http://b:2380,c=http://c:2380,d=http://d:2380' >etcd.yml
 table 2 'etcd would refuse to start' --server-config etcd.yml
 echo 'heartbeat-interval: 50' >>etcd.yml
+sed -i 's/1000/many/' etcd.yml
 table 1 'The bootstrap fails: etcd.yml:3: snapshot-count' --server-config etcd.yml --filter 'leader loses'
 has 'does not read max-txn-opts (line 2)'
 gives 2 'etcd.yml:3: snapshot-count' run idle.lua --server-config etcd.yml
@@ -107,7 +108,7 @@ describe 'objectives = { write_latency = 1*ms }'
 gives 1 '^  1 s .* ms missed' sweep --cluster d.lua --seeds 1 --jobs 1 --filter 100/1000 --db s.db --junit s.xml --html s.html
 is "the last line" 'violated: each pair of timeouts missed an objective in some run' "$(tail -n 1 out)"
 has '<failure message="each pair of timeouts missed' s.xml
-has '<h1><span class="bad">No timeouts met the objectives' s.html
+has '<p class="answer"><span class="bad">No timeouts met the objectives' s.html
 has ' ms missed' s.html
 ends_saying 1 'violated: each pair' report s.db -o s.html
 describe 'sites = { a = 2, b = 1 }, objectives = { write_gap = 3*s }'
