@@ -172,7 +172,7 @@ struct member_forward {
     raft_id to;                  /* The leader that has it, until an answer or a reset; else RAFT_NONE. */
     struct wire_request request; /* Lease calls only: no pointers in it. */
     bool blocks_stream;          /* Later renewals of its connection wait for it. */
-    bool awaits_commit;          /* Of the store. The call's timeout begins after that. */
+    bool awaits_commit;          /* The store is committing, and the call's timeout has not begun. */
 
     /* The remaining fields describe a renewal that waits at the primary for a checkpoint of 0. */
     bool awaits_checkpoint;

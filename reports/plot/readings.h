@@ -18,9 +18,9 @@ struct report_drawing;
 
 struct report_reading {
     uint32_t panel;
-    size_t label;     /* Its curve. */
+    size_t label;     /* The reading's curve. */
     double x, y;      /* In the units of the axes. */
-    double low, high; /* Of y; NAN if unbounded. */
+    double low, high; /* The interval of y; NAN if unbounded. */
     double left, top; /* As shares of the picture; NAN if it is outside its frame. */
     char *text;
 };

@@ -44,7 +44,7 @@ const struct check_topic check_topics[] = {
 
 struct item {
     uint64_t checkers; /* 0: the word is unknown. */
-    bool is_name;      /* Of a checker or a topic, and not of a class. */
+    bool is_name;      /* The word names a checker or a topic, and no class. */
     bool is_client_side;
 };
 

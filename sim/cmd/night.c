@@ -67,7 +67,7 @@ static bool update_memory(struct campaign_remembered_list *list,
     struct campaign_remembered_list present = {0};
     bool is_written = wait_for_lock(&lock, path);
     if (is_written) {
-        (void)campaign_remembered_read(&present, path, ignored); /* It may not exist yet. */
+        (void)campaign_remembered_read(&present, path, ignored); /* The file may be missing. */
         for (size_t slot = 0; slot < present.count; slot++) {
             if (!campaign_remembered_has(before, &present.items[slot])) {
                 campaign_remembered_add(list, present.items[slot]);

@@ -125,7 +125,7 @@ static void find_spare(struct explanation *explanation)
         sample.time_ns = explanation->reduced.time_ns;
     } else if (candidates == 1) {
         for (uint32_t i = 0; i < count; i++) {
-            if (explanation->tests[i].is_spare) { /* Its own test was that experiment. */
+            if (explanation->tests[i].is_spare) { /* The fault's own test was that experiment. */
                 explanation->reduced = explanation->tests[i].without;
             }
         }

@@ -24,7 +24,7 @@ struct script_value {
     double number; /* NAN: it is none. */
     bool is_whole;
     bool is_boolean; /* Its text is "true" or "false". */
-    bool is_row;     /* It stands for a table, whose field `name` is its text. */
+    bool is_row;     /* The value is a table, whose field `name` is its text. */
 };
 
 /* Points that others published: two columns of a CSV file in the scenario's folder, in the units of the
@@ -291,7 +291,7 @@ struct script_observer {
 
 struct script_run_options {
     uint64_t seed;
-    uint32_t point; /* Of the scenario's grid. */
+    uint32_t point; /* A point of the scenario's grid. */
     const struct script_param *params;
     uint32_t param_count;
     struct sim_sink *sink;    /* NULL: nothing is recorded but the digest. */

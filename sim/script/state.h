@@ -47,10 +47,10 @@ struct script_sources {
 
 /* All that a new state's contents depend on. */
 struct script_recipe {
-    uint64_t serial; /* Of its sources, */
+    uint64_t serial; /* The serial number of its sources. */
     const struct sim_target *target;
-    const char *faults; /* that target's --faults, */
-    size_t code_size;   /* and how much of the sources was compiled. */
+    const char *faults; /* The target's --faults. */
+    size_t code_size;   /* How much of the sources was compiled. */
 };
 
 /* A place in a script. */

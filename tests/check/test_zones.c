@@ -15,7 +15,7 @@ struct mix {
     uint32_t operations;
     uint32_t swap_ppm;
     uint32_t unknown_ppm;
-    uint32_t wrong_ppm; /* Of replies, and of writes that are acknowledged but lost. */
+    uint32_t wrong_ppm; /* The share of replies, and of writes that are acknowledged but lost. */
     bool hides_refusals;
 };
 

@@ -11,7 +11,7 @@ enum { CAMPAIGN_STATISTICS_MAX = 4, CAMPAIGN_ESTIMATE_BYTES = 3 * CAMPAIGN_VALUE
 struct campaign_statistic {
     char name[32]; /* "median" */
     const char *metric;
-    const char *unit; /* That of the figure's axis, or NULL. */
+    const char *unit; /* The unit of the figure's axis, or NULL. */
 };
 
 /* Those that its figures draw. Without a figure, the medians of its first metrics. Returns how many. */

@@ -17,7 +17,7 @@ struct hearing {
     uint64_t term;                         /* The highest that a message had, */
     uint32_t sender;                       /* and the latest such message. */
     enum raft_message_type type;
-    uint64_t snapshot_index; /* Of the last snapshot, until the receiver has acknowledged it; else 0. */
+    uint64_t snapshot_index; /* The last snapshot's, until the receiver has acknowledged it; else 0. */
     uint64_t voter_count;    /* In the receiver's configuration; 0 if unknown. */
 };
 

@@ -39,7 +39,7 @@ struct campaign_conclusion {
     enum campaign_verdict verdict;      /* Held, violated, wrong or not judged. */
     enum campaign_verdict of_scenarios; /* The same without the objections. */
     size_t held_count,
-        failed_count; /* Of scenarios. The others are known, undecided, not tested, not run or do not apply. */
+        failed_count; /* Both count scenarios. The others are known, undecided, not tested, not run or do not apply. */
     struct campaign_objection objections[CAMPAIGN_OBJECTION_KIND_COUNT]; /* The worst first. */
     size_t objection_count;
 };

@@ -17,14 +17,14 @@ struct check_version {
     uint32_t parent; /* The version that a swap expects, or CHECK_NO_VERSION. */
 
     /* check_chains_link fills the remaining fields. */
-    bool is_required;       /* Its writer, or an operation that depends on it, has returned. */
-    uint32_t head;          /* Of a required version. */
+    bool is_required;       /* The writer, or an operation that depends on it, has returned. */
+    uint32_t head;          /* Set for a required version. */
     uint32_t next;          /* The required swap that expects it. */
     uint32_t optional_next; /* The earliest other swap that expects it. */
     uint32_t ready;         /* The last call that must precede it in its chain, including its own. */
     uint32_t released;      /* Likewise with its reads. It cannot be overwritten earlier. */
 
-    /* Of a head. */
+    /* Only a head has the following fields. */
     uint32_t first_return; /* CHECK_NEVER for an optional write. */
     uint32_t last_call;
     uint32_t tail;
@@ -32,7 +32,7 @@ struct check_version {
 
 enum check_chain_event_kind {
     CHECK_CHAIN_OTHER_CALL,
-    CHECK_CHAIN_WRITE_CALL, /* Of a plain write. */
+    CHECK_CHAIN_WRITE_CALL, /* The call of a plain write. */
     CHECK_CHAIN_WRITTEN,    /* The return of a write or swap. */
     CHECK_CHAIN_READ,       /* The return of a read. */
     CHECK_CHAIN_REFUSED     /* The return of a failed swap. */

@@ -16,8 +16,8 @@
 /* What a sweep knows of a version. */
 struct progress {
     bool is_written;
-    uint32_t refused_by;     /* Of a head: when its chain's last value must be gone, or CHECK_NEVER. */
-    uint32_t earliest_start; /* Of a head: the last call of the chains that must precede it. */
+    uint32_t refused_by;     /* For a head: when its chain's last value must be gone, or CHECK_NEVER. */
+    uint32_t earliest_start; /* For a head: the last call of the chains that must precede it. */
 };
 
 /* The latest times of two different chains. */
@@ -32,8 +32,8 @@ struct sweep {
     uint32_t current;            /* CHECK_NO_VERSION once the lenient sweep has assumed an overwrite. */
     uint32_t written_at;         /* When `current` was written, */
     uint32_t started_at;         /* and when its chain began. */
-    struct latest first_returns; /* Of the chains whose write has been called. */
-    uint32_t *waiting;           /* Those chains, if they are required. Some have begun since. */
+    struct latest first_returns; /* Covers the chains whose write has been called. */
+    uint32_t *waiting;           /* The required ones of those chains. Some have begun since. */
     uint32_t waiting_count;
     uint32_t *optional; /* The others that have not begun. */
     uint32_t optional_count;

@@ -46,7 +46,7 @@ struct script_failed_line {
     uint64_t time_ns;
     const struct script_source *source; /* NULL unless it has a condition. */
     struct base_bytes condition;
-    bool is_poll;             /* It is an `eventually` or an `always`. */
+    bool is_poll;             /* The call is an `eventually` or an `always`. */
     bool has_got_error;       /* A call has just returned one. */
     uint64_t awaited_members; /* The members that its wait names, or 0. */
 };

@@ -186,7 +186,7 @@ static bool prepare_host(struct server *server, char error[SERVER_ERROR_MAX])
         return false;
     }
     if (server->binaries.image && sim_host_image_use(server->binaries.image->root)) {
-        image_free(server->binaries.image); /* It replaces the host's folders, and not the machines' root. */
+        image_free(server->binaries.image); /* This image replaces only the host's folders. */
         server->binaries.image = NULL;
     }
     return true;

@@ -29,7 +29,7 @@ struct script {
     struct etcd_file *file;
     json_t *variables;
     uint32_t line;
-    enum command command;          /* That of the current line, or of the line that it continues. */
+    enum command command;          /* The command that the current line begins or continues. */
     char previous[ETCD_VALUE_MAX]; /* The last word of etcd's command. */
     bool has_etcd;
 };
