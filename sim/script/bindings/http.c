@@ -7,8 +7,8 @@
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
-#include "sim/world/trace/call_text.h"
 #include "sim/world/activity/activity.h"
+#include "sim/world/trace/call_text.h"
 
 #include <stdlib.h>
 

@@ -4,6 +4,7 @@
 #include "sim/script/arguments.h"
 #include "sim/script/modules.h"
 #include "sim/script/state.h"
+#include "sim/script/value.h"
 
 static const char call[] = "fuzzer \"name\" {…}";
 

@@ -43,6 +43,13 @@ is_named() {
     esac
 }
 
+# catalogued_sentence SIGNATURE: the sentence as a catalogue reads it. The console replaces its numbers by names.
+catalogued_sentence() {
+    python3 -c 'import json, sys
+found = next(f for f in json.load(open("report.json"))["findings"] if f["signature"] == sys.argv[1])
+print(found["signature"].split(":")[0] + ": " + found["sentence"])' "$1"
+}
+
 # is_worded_as_released: the failure in `out` has the sentence and signature of sentences.txt, if that lists it.
 is_worded_as_released() {
     sed -n "s/^$file //p" "$here/sentences.txt" >released
@@ -50,7 +57,7 @@ is_worded_as_released() {
         return
     fi
     if sed 's/^ *\(\[scenario: [^]]*] \)*//' out | grep -qxF "$(tail -n 1 released)"; then
-        is "the sentence of $file" "$(head -n 1 released)" "$(grep -m 1 "^$(tail -n 1 released | cut -d : -f 1): " out |
+        is "the sentence of $file" "$(head -n 1 released)" "$(catalogued_sentence "$(tail -n 1 released)" |
             sed -E 's/; note: (known bug|resembles) .*//; s/\b(0x)?[0-9a-f]*[0-9][0-9a-f]*\b/N/g; s/[0-9]+/N/g')"
     elif ! symptom "$file" | grep -qF '\|'; then # Otherwise this build of etcd shows the other symptom.
         fail "$file: expected the signature $(tail -n 1 released)"

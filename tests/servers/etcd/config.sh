@@ -29,6 +29,7 @@ write_case 'c:await_healthy()
     "backend-batch-interval=50000000ns", "auto-compaction-retention=8", "name=m1" } do
     expect(command:find(flag, 1, true), flag)
   end'
+echo 'EnvironmentFile=-/nonexistent/%p.absent' >>etcd.service
 : >etcd.absent
 configured 0 'did not simulate Type, Restart' etcd.service --program cat
 configured 0 'passed the settings as flags' etcd.conf.yml --program cat --server-args --max-wals=3
