@@ -4,6 +4,7 @@
 # growth.sh PROGRAM: the jobs of `bench growth`, and what keeps their cost linear.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
+# shellcheck source=tests/helpers.sh
 . "$(dirname "$0")/../helpers.sh"
 
 test_case "every job of the benchmark runs, and only the one that should fail does"
