@@ -19,6 +19,7 @@ shows() {
 }
 
 # same_facts STATUS CONCLUSION ARGUMENT…: each width shows the same words, and at 80 columns the last 12 rows have the conclusion.
+# The names of scenarios that did not run do not count as rows, since their number has no bound.
 same_facts() {
     wanted_status=$1 conclusion=$2
     shift 2
@@ -28,7 +29,7 @@ same_facts() {
         diff words.160 words.$width || fail "the words differ at $width columns"
     done
     lacks 'TOO WIDE'
-    tail -n 12 out >end
+    sed '/^did not run: /,/^[^ ]/{/^  /d}' out | tail -n 12 >end
     has "$conclusion" end
 }
 
