@@ -78,7 +78,7 @@ scenario "a connection gives up after 15 timeouts" {
 for _, case in ipairs {
   { name = "at once without tcp", network = { tcp = false }, cut = 8*s, least = 0, most = 0.5 },
   { name = "at the next retransmission", cut = 8*s, least = 5, most = 6 },
-  { name = "after more than the checkers' usual bound", cut = 110*s, least = 50, most = 56 },
+  { name = "after more than the checkers' usual bound", cut = 110*s, least = 100, most = 106 },
   { name = "at once after keepalive has ended its connections", cut = 170*s, least = 0, most = 0.5 },
   { name = "at once after a read timeout", network = { tcp = true, read_timeout = 5*s },
     cut = 8*s, least = 0, most = 0.5 },
