@@ -10,8 +10,8 @@
 #include "sim/script/comparison/comparison.h"
 #include "sim/script/params.h"
 #include "sim/script/run/inputs.h"
-#include "sim/world/target/target.h"
 #include "sim/script/run/posix_run.h"
+#include "sim/world/target/target.h"
 
 #include <ctype.h>
 #include <stdio.h>
