@@ -50,7 +50,7 @@ struct campaign_shrink {
     struct base_arena texts;
     uint64_t lost_count;           /* Trials without a verdict. */
     struct check_finding *finding; /* The record of `violation`. */
-    enum check_judge checker;      /* Of `sentence`. A catalogued bug may have changed its symptom. */
+    enum check_judge checker;      /* The checker of `sentence`; a known bug may change its symptom. */
     const char *text;              /* The scenario. */
     uint64_t seeds_needed; /* To meet the failure with 99 % probability; 0 if it is no regression test. */
     size_t seeds_failing_otherwise;

@@ -11,7 +11,7 @@
 struct script_run;
 struct script_wait;
 
-/* Zero is a signal for which nobody waits. */
+/* A zeroed signal has no waiters. */
 struct script_signal {
     struct script_wait *first;
 };
