@@ -763,7 +763,7 @@ bool report_plot_counting(const struct report_experiment *experiment, const stru
                                   .out = out,
                                   .panel_count = 1,
                                   .omitted = omissions->counts,
- .readings = readings};
+                                  .readings = readings};
     plot.panels = figure->panels ? campaign_grid_axis(whole, figure->panels) : whole->axis_count;
     if (plot.panels < whole->axis_count) {
         plot.panel_count = whole->axes[plot.panels].value_count;
