@@ -23,7 +23,7 @@ enum { TEXT_BYTES = ETCD_FILE_BYTES_MAX + 1 };
 static const char *const wrappers[] = {"exec", "nohup", "sudo", NULL};
 static const char *const programs[] = {"etcd", "*/etcd", NULL};
 
-enum command { NO_COMMAND, ASSIGNMENTS, EXPORT, ETCD, HARMLESS };
+enum command { NO_COMMAND, ASSIGNMENTS, EXPORT, SET, ETCD, HARMLESS };
 
 struct script {
     struct etcd_file *file;
@@ -32,6 +32,7 @@ struct script {
     enum command command;          /* The command that the current line begins or continues. */
     char previous[ETCD_VALUE_MAX]; /* The last word of etcd's command. */
     bool has_etcd;
+    bool exports_all; /* The script has run `set -a`. */
 };
 
 static const char *next_line(const char *at)
@@ -170,13 +171,14 @@ static bool take_variable(struct script *script, char *word)
     }
 
     const char *value = json_string_value(json_object_get(script->variables, word));
-    bool is_for_etcd = script->command == EXPORT && value && !script->has_etcd;
+    bool is_exported = script->command == EXPORT || script->exports_all;
+    bool is_for_etcd = is_exported && value && !script->has_etcd;
     return !is_for_etcd || etcd_file_add_variable(script->file, script->line, word, value);
 }
 
 static bool take_first_word(struct script *script, char *word)
 {
-    static const char *const harmless[] = {"cd",    "chmod", "chown",  "echo",  "mkdir", "rm", "set",
+    static const char *const harmless[] = {"cd",    "chmod", "chown",  "echo",  "mkdir", "rm",
                                            "sleep", "touch", "ulimit", "umask", "wait",  NULL};
     if (is_assignment(word)) {
         script->command = ASSIGNMENTS;
@@ -192,6 +194,8 @@ static bool take_first_word(struct script *script, char *word)
         script->command = ETCD;
     } else if (strcmp(word, "export") == 0) {
         script->command = EXPORT;
+    } else if (strcmp(word, "set") == 0) {
+        script->command = SET;
     } else if (etcd_name_matches(word, harmless)) {
         script->command = HARMLESS;
     } else if (!etcd_name_matches(word, wrappers)) {
@@ -209,6 +213,16 @@ static bool take_word(struct script *script, char *word)
     static const char *const endings[] = {">*", "[12&]>*", "&", "|", NULL};
     if (script->command == NO_COMMAND) {
         return take_first_word(script, word);
+    }
+    if (strcmp(word, "&&") == 0 && !script->has_etcd) {
+        script->command = NO_COMMAND;
+        return true;
+    }
+    if (script->command == SET) {
+        if ((word[0] == '-' || word[0] == '+') && strchr(word, 'a')) {
+            script->exports_all = word[0] == '-';
+        }
+        return true;
     }
     if (script->command == ASSIGNMENTS && !is_assignment(word)) {
         return etcd_file_fail(

@@ -1,0 +1,23 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# test: PROGRAM
+# exports.sh PROGRAM: a start script's variable applies exactly if the shell would export it.
+set -eu
+# shellcheck source=tests/helpers.sh
+. "$(dirname "$0")/../../helpers.sh"
+
+# has_election_timeout SECONDS LINES
+has_election_timeout() {
+    printf '%b\netcd --name a\n' "$2" >start.sh
+    echo "scenario 'e' { run = function(c) expect(c:client():put('k', 'v')) expect(E == $1) end }" >e.lua
+    gives 0 'held' run e.lua --seeds 1 --server-config start.sh
+}
+
+test_case "exported variables"
+has_election_timeout 5 'set -ea\nETCD_ELECTION_TIMEOUT=5000'
+has_election_timeout 5 'cd /var && export ETCD_ELECTION_TIMEOUT=5000'
+
+test_case "other variables"
+has_election_timeout 1 'set -e\nETCD_ELECTION_TIMEOUT=5000'
+has_election_timeout 1 'set -a\nset +a\nETCD_ELECTION_TIMEOUT=5000'
+finish
