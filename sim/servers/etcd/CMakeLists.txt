@@ -22,6 +22,7 @@ target_sources(faultline_server PRIVATE
     config/probe.c
     config/settings.c
     config/script.c
+    config/shell.c
     config/unit.c
     config/yaml.c
     discovery.c

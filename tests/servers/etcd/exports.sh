@@ -16,8 +16,16 @@ has_election_timeout() {
 test_case "exported variables"
 has_election_timeout 5 'set -ea\nETCD_ELECTION_TIMEOUT=5000'
 has_election_timeout 5 'cd /var && export ETCD_ELECTION_TIMEOUT=5000'
+has_election_timeout 5 'cd /var || exit 1; export ETCD_ELECTION_TIMEOUT; ETCD_ELECTION_TIMEOUT=5000'
+has_election_timeout 5 'set -o allexport\nETCD_ELECTION_TIMEOUT=5000'
 
 test_case "other variables"
 has_election_timeout 1 'set -e\nETCD_ELECTION_TIMEOUT=5000'
 has_election_timeout 1 'set -a\nset +a\nETCD_ELECTION_TIMEOUT=5000'
+
+test_case "the host decides whether etcd gets a variable"
+printf 'mkdir data || export ETCD_ELECTION_TIMEOUT=5000\netcd --name a\n' >start.sh
+gives 2 'start.sh:1: found "||"' run e.lua --server-config start.sh
+printf 'export ETCD_ELECTION_TIMEOUT=5000\nsudo etcd --name a\n' >start.sh
+gives 2 'start.sh:1: ETCD_ELECTION_TIMEOUT: .*sudoers' run e.lua --server-config start.sh
 finish

@@ -92,7 +92,7 @@ bool etcd_file_add_command_line(struct etcd_file *file, uint32_t line, const cha
 /* Adds the assignments of an environment file to the object `values`. */
 bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *values);
 bool etcd_file_parse_unit(struct etcd_file *file, const char *text);
-/* Whether a line of the text starts etcd. */
+/* Whether a command of the text starts etcd. */
 bool etcd_has_command(const char *text);
 bool etcd_file_parse_script(struct etcd_file *file, const char *text);
 bool etcd_file_parse_yaml(struct etcd_file *file, const char *text);

@@ -1,7 +1,7 @@
 /* fuzz FILE…: every mutation of a configuration file gives settings or an error, each with one of its lines.
  * No error quotes the word SECRET, which stands for the tokens and keys in the files of distributions. */
 /* SPDX-License-Identifier: Apache-2.0 */
-/* test (slow): BUILD/tests/etcd_config_fuzz HERE/etcd.conf.yml HERE/etcd.env HERE/etcd.service HERE/pod.yaml HERE/k3s.yaml HERE/kubeadm-v1beta3.yaml HERE/kubeadm-v1beta4.yaml HERE/talos.yaml HERE/kubespray.yml */
+/* test (slow): BUILD/tests/etcd_config_fuzz HERE/etcd.conf.yml HERE/etcd.env HERE/etcd.service HERE/pod.yaml HERE/k3s.yaml HERE/kubeadm-v1beta3.yaml HERE/kubeadm-v1beta4.yaml HERE/talos.yaml HERE/kubespray.yml ROOT/tests/servers/cluster/settings/start.sh */
 #include "sim/base/random.h"
 #include "sim/servers/etcd/config/file.h"
 #include "tests/harness/law_seed.h"
@@ -15,10 +15,11 @@ enum { SAMPLE_BYTES = 4096, REPEATS_MAX = 700, TEXT_BYTES = 32768 };
 /* Replaces a few bytes, or the whole rest, by a piece of syntax. Repeating it reaches the limits. */
 static void damage(struct sim_random *random, char text[TEXT_BYTES])
 {
-    static const char *const pieces[] = {"\"", "'",       "\\", "\\\n",    "\r",     "\n",        "=",
-                                         ": ", "- ",      "--", "[",       "{",      "}",         "&a ",
-                                         "*a", "\n---\n", "#",  "\xff",    "ETCD_",  "? ",        " ",
-                                         "",   "kind: ",  "{{", "!vault ", "name: ", "etcd-arg: "};
+    static const char *const pieces[] = {"\"", "'",       "\\", "\\\n",    "\r",     "\n",         "=",
+                                         ": ", "- ",      "--", "[",       "{",      "}",          "&a ",
+                                         "*a", "\n---\n", "#",  "\xff",    "ETCD_",  "? ",         " ",
+                                         "",   "kind: ",  "{{", "!vault ", "name: ", "etcd-arg: ", "$(",
+                                         "${", ";",       "|"};
     static char rest[TEXT_BYTES];
     size_t size = strlen(text);
     size_t at = sim_random_below(random, size + 1);
