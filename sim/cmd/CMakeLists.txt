@@ -93,10 +93,14 @@ target_link_libraries(faultline PRIVATE PkgConfig::FAULTLINE_LIBEDIT)
 
 # The build writes the completions, and a program outside the source tree would not find these names then.
 set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
-file(GLOB page_names RELATIVE ${scenarios}/manual CONFIGURE_DEPENDS ${scenarios}/manual/[a-z]*.md)
+file(GLOB_RECURSE page_paths RELATIVE ${scenarios}/manual CONFIGURE_DEPENDS ${scenarios}/manual/[a-z]*.md)
+list(TRANSFORM page_paths REPLACE "\\.md$" "")
+list(TRANSFORM page_paths REPLACE ".*/" "" OUTPUT_VARIABLE page_names)
+list(APPEND page_names ${page_paths})
 file(GLOB driver_names RELATIVE ${scenarios}/servers CONFIGURE_DEPENDS ${scenarios}/servers/*/driver.lua)
+list(TRANSFORM driver_names REPLACE "/.*" "")
 foreach(names page_names driver_names)
-    list(TRANSFORM ${names} REPLACE "[./].*" "")
+    list(REMOVE_DUPLICATES ${names})
     list(JOIN ${names} " " ${names})
 endforeach()
 set_property(SOURCE completion_values.c TARGET_DIRECTORY faultline PROPERTY

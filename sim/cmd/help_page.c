@@ -3,30 +3,19 @@
 #include "sim/base/console.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cmd.h"
-#include "sim/cmd/find.h"
 #include "sim/cmd/manual_pages.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 const char *cmd_help_find_page(const char *topic)
 {
-    static const char folder[] = "scenarios/manual/";
-    char name[128];
-    const char *page = strcmp(topic, "manual") == 0 ? "README" : topic;
-    if (strncmp(page, folder, strlen(folder)) == 0) {
-        page += strlen(folder);
+    if (strcmp(topic, "manual") == 0) {
+        return cmd_page_find("README");
     }
-
-    size_t size = strcspn(page, ".#/");
-    (void)snprintf(name, sizeof name, "manual/%.*s.md", (int)size, page);
-    const char *path = cmd_find_scenarios(name);
-    if (access(path, R_OK) != 0) {
-        return NULL;
-    }
-    return path;
+    const char *in_manual = sim_after_prefix(topic, "scenarios/manual/");
+    return cmd_page_find(in_manual ? in_manual : topic);
 }
 
 /* Returns the page's number of lines if there is no such heading. */

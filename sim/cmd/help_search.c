@@ -170,7 +170,7 @@ static void fill(sqlite3 *index, const char *topic)
 {
     (void)sqlite3_exec(index, "BEGIN", NULL, NULL, NULL);
     add_api(index, topic);
-    (void)cmd_pages_visit(add_page, index);
+    cmd_pages_visit(add_page, index);
     add_synonyms(index);
     (void)sqlite3_exec(index, "COMMIT", NULL, NULL, NULL);
 }

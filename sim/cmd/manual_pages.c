@@ -13,6 +13,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+/* If two folders have a page of the same name, that name alone means the first. */
+static const char *const folders[] = {"guides/", "reference/", "start/", "evidence/", "internals/", ""};
 
 static enum cmd_page_line_kind kind_of(const char *line, bool *is_in_code)
 {
@@ -88,27 +92,46 @@ static int is_page(const struct dirent *entry)
     return islower((unsigned char)entry->d_name[0]) && sim_ends_with(entry->d_name, ".md");
 }
 
-bool cmd_pages_visit(void (*visit)(void *context, const char *name, const struct cmd_page *page),
-                     void *context)
+const char *cmd_page_find(const char *name)
 {
-    const char *folder = cmd_find_scenarios("manual");
+    for (size_t slot = 0; slot < sizeof folders / sizeof folders[0]; slot++) {
+        char relative[PATH_MAX];
+        (void)snprintf(relative, sizeof relative, "manual/%s%.*s.md", folders[slot], (int)strcspn(name, ".#"),
+                       name);
+        const char *path = cmd_find_scenarios(relative);
+        if (access(path, R_OK) == 0) {
+            return path;
+        }
+    }
+    return NULL;
+}
+
+static void visit_folder(const char *folder, cmd_page_visitor *visit, void *context)
+{
+    const char *manual = cmd_find_scenarios("manual");
+    char path[PATH_MAX];
+    (void)snprintf(path, sizeof path, "%s/%s", manual, folder);
     struct dirent **entries = NULL;
-    int count = scandir(folder, &entries, is_page, alphasort);
+    int count = scandir(path, &entries, is_page, alphasort);
 
     for (int slot = 0; slot < count; slot++) {
-        char *name = entries[slot]->d_name;
-        char path[PATH_MAX];
         struct cmd_page page;
-        (void)snprintf(path, sizeof path, "%s/%s", folder, name);
+        (void)snprintf(path, sizeof path, "%s/%s%s", manual, folder, entries[slot]->d_name);
         if (cmd_page_read(path, &page)) {
-            name[strlen(name) - strlen(".md")] = '\0';
-            visit(context, name, &page);
+            path[strlen(path) - strlen(".md")] = '\0';
+            visit(context, path + strlen(manual) + 1, &page);
             cmd_page_release(&page);
         }
         free(entries[slot]);
     }
     free((void *)entries);
-    return count > 0;
+}
+
+void cmd_pages_visit(cmd_page_visitor *visit, void *context)
+{
+    for (size_t slot = 0; slot < sizeof folders / sizeof folders[0]; slot++) {
+        visit_folder(folders[slot], visit, context);
+    }
 }
 
 const char *cmd_page_without_links(const char *markdown, char *out, size_t capacity)

@@ -36,8 +36,12 @@ void cmd_page_anchor(const char *title, char anchor[CMD_ANCHOR_BYTES]);
 /* Keeps the text of each Markdown link, and drops its target. Returns `out`. */
 const char *cmd_page_without_links(const char *markdown, char *out, size_t capacity);
 
-/* Visits all pages but the index, in the order of their names. Returns false if the manual is missing. */
-bool cmd_pages_visit(void (*visit)(void *context, const char *name, const struct cmd_page *page),
-                     void *context);
+/* Takes a page with or without its folder, and ignores an ending or an anchor: "start/ci.md", "verdicts#held".
+ * Returns its file, or NULL. The result is never freed. */
+const char *cmd_page_find(const char *name);
+
+/* Visits all pages but the index. `name` includes the folder, as in "start/ci". */
+typedef void cmd_page_visitor(void *context, const char *name, const struct cmd_page *page);
+void cmd_pages_visit(cmd_page_visitor *visit, void *context);
 
 #endif

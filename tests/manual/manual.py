@@ -3,11 +3,11 @@
 # test opening (slow, unsanitized): PROGRAM --opening
 """Run the examples of the manual, or of the named pages: manual.py PROGRAM [PAGE... | --tutorials | --opening]
 
-Each page runs top to bottom in its own temporary directory, which has a copy of scenarios/
-without the build scripts. PROGRAM is both `faultline` and `build/faultline` there. A tutorial
-starts in an empty directory instead, with an installation on PATH: the one that PROGRAM belongs
-to, such as an unpacked archive, or else a new one of its build folder. The opening pages, which the index numbers,
-share one such directory, in their order. A page with the comment <!-- empty folder --> starts as a tutorial does.
+Each page runs top to bottom in its own temporary directory. A page of start/ or guides/ starts in an empty one, with an
+installation on PATH: the one that PROGRAM belongs to, such as an unpacked archive, or else a new one of its build folder.
+--tutorials names all those pages, and --opening those of start/, which then share one directory, in the index's order.
+Any other page, or one with the comment <!-- source folder -->, starts with a copy of scenarios/ without the build scripts.
+PROGRAM is both `faultline` and `build/faultline` there.
 The README starts as its reader does after the build: in a new home folder, and with neither Faultline nor
 an unpacked etcd on PATH. A block's `export PATH=` lasts for the later blocks.
 The words after a code block's opening fence say what to do with it:
@@ -29,9 +29,8 @@ and, for blocks that run:
   skip=REASON      never run
 
 Quote values as in a shell. Other blocks are ignored. In shell blocks that do not run, the
-flags of faultline commands are still checked against --help. The index must link to every
-page. Readers cannot see a fence, so a saved block has its name in its first line, or in the paragraph before it.
-A page with the comment <!-- files of PAGE --> starts with the saved blocks of that page.
+flags of faultline commands are still checked against --help. Readers cannot see a fence, so a saved block has its name in its first line, or in the paragraph before it.
+A page with the comment <!-- files of PAGE --> starts with the saved blocks of that page, whose path is as in a link.
 REWRITE=1 updates `output` and `from` blocks, and the numbers in excerpts; review the prose around them afterwards.
 """
 import difflib
@@ -89,20 +88,15 @@ def check_excerpt(excerpt: str, output: str, is_loose: bool) -> str:
     return "".join(lines)
 
 
-def list_tutorials(index: Path) -> list[Path]:
-    """The first page of each item or row that the index has before its reference."""
-    text = index.read_text(encoding="utf-8").partition("## Reference")[0]
-    return [MANUAL / name for name in re.findall(r"^(?:\d+\.|\|).*?\]\(([a-z-]+\.md)\)", text, re.M)]
+def list_linked_pages(index: Path) -> list[Path]:
+    """The pages in the order of the index's first link to each."""
+    names = re.findall(r"\]\(([a-z/-]+\.md)[)#]", index.read_text(encoding="utf-8"))
+    return [MANUAL / name for name in dict.fromkeys(names)]
 
 
-def list_opening_pages(index: Path) -> list[Path]:
-    return [MANUAL / name for name in re.findall(r"^\d+\. .*?\]\(([a-z-]+\.md)\)", index.read_text(encoding="utf-8"), re.M)]
-
-
-def check_listing(page: Path, index: Path) -> list[str]:
-    if page.parent != MANUAL or page == index:
-        return []
-    return [] if f"]({page.name})" in index.read_text(encoding="utf-8") else [f"{index}: no link to {page.name}"]
+def starts_empty(page: Path) -> bool:
+    is_tutorial = page.parent in (MANUAL / "start", MANUAL / "guides")
+    return is_tutorial and "<!-- source folder -->" not in page.read_text(encoding="utf-8")
 
 
 def check_name(fence: str, body: str, before: str) -> None:
@@ -210,7 +204,7 @@ class Session:
         elif "file" in options:
             if options["file"] in self.earlier_files:
                 raise Failure(f"this block overwrites {options['file']}, which an earlier page has made")
-            (self.work / options["file"]).parent.mkdir(exist_ok=True)
+            (self.work / options["file"]).parent.mkdir(parents=True, exist_ok=True)
             (self.work / options["file"]).write_text(body, encoding="utf-8")
         elif language in ("sh", "lua") or "run" in options:
             self.output = None
@@ -226,7 +220,7 @@ def check_page(page: Path, session: Session) -> list[str]:
     text, errors = page.read_text(encoding="utf-8"), []
 
     for name in re.findall(r"<!-- files of (\S+) -->", text):
-        for _, fence, body in BLOCK.findall((MANUAL / name).read_text(encoding="utf-8")):
+        for _, fence, body in BLOCK.findall((page.parent / name).read_text(encoding="utf-8")):
             if " file=" in fence:
                 session.evaluate(fence, body)
 
@@ -252,26 +246,25 @@ def check_page(page: Path, session: Session) -> list[str]:
 
 def main() -> int:
     program, arguments = Path(sys.argv[1]).resolve(), sys.argv[2:]
-    index, errors = MANUAL / "README.md", []
-    tutorials = list_tutorials(index)
-    groups = {"--tutorials": tutorials, "--opening": list_opening_pages(index)}
+    linked, errors = list_linked_pages(MANUAL / "README.md"), []
+    groups = {"--tutorials": [page for page in linked if starts_empty(page)],
+              "--opening": [page for page in linked if page.parent == MANUAL / "start"]}
     pages = [page for argument in arguments for page in groups.get(argument, [Path(argument).resolve()])]
-    pages = pages or sorted(MANUAL.glob("*.md"))
+    if not arguments:
+        pages = sorted(MANUAL.rglob("*.md"))
     opening_pages = [page for page in groups["--opening"] if page in pages]
     with tempfile.TemporaryDirectory() as shared, tempfile.TemporaryDirectory() as opening_folder:
         for page in [*opening_pages, *(page for page in pages if page not in opening_pages)]:
-            errors += check_listing(page, index)
             with tempfile.TemporaryDirectory() as name:
                 work, prefix = Path(opening_folder if page in opening_pages else name), Path(shared) / "usr"
-                starts_empty = page in tutorials or "<!-- empty folder -->" in page.read_text(encoding="utf-8")
-                folder = install(program, prefix) if starts_empty else imitate_source(program, work)
+                folder = install(program, prefix) if starts_empty(page) else imitate_source(program, work)
                 session = Session(folder, work)
                 if page == ROOT / "README.md":
                     session.start_as_newcomer(program)
                 errors += check_page(page, session)
             print(f"{page.name}: {session.executed} examples passed, {session.skipped} not run")
     print(*errors, sep="\n")
-    return 1 if errors else 0
+    return 1 if errors or not pages else 0
 
 
 if __name__ == "__main__":

@@ -23,6 +23,8 @@ SPAN_OR_LINK = re.compile(r"`[^`\n]*`|\[((?:`[^`\n]*`|[^][`])*)\]\((?![a-z]+:)([
 # MkDocs' search index has a space between highlighted tokens, which splits a name such as `c:isolate`.
 SPLIT_NAME = re.compile(r"(?<=\w) ([:.]) (?=[a-z])")
 MANUAL = "scenarios/manual"
+FOLDERS = {"start": "Start here", "guides": "Guides", "reference": "Reference", "evidence": "Evidence",
+           "internals": "Internals", "": "This release"}
 PICTURES = {".png", ".svg"}
 INDEX_SCRIPT = "search/index.js"
 
@@ -88,14 +90,11 @@ def stage(folder: Path) -> None:
 
 
 def list_pages() -> list[dict[str, list[str]]]:
-    """The manual's pages for MkDocs' navigation. A page stands under the heading of the index that first links to it."""
-    groups, seen = [], set()
-    for section in (ROOT / MANUAL / "README.md").read_text(encoding="utf-8").split("\n## "):
-        heading = "Start" if section.startswith("# ") else section.partition("\n")[0]
-        names = [name for name in dict.fromkeys(re.findall(r"\]\(([a-z-]+\.md)\)", section)) if name not in seen]
-        seen.update(names)
-        groups.append({heading: [f"{MANUAL}/{name}" for name in names]})
-    return groups
+    """The manual's pages for MkDocs' navigation: by folder, and in the order of the index's first link to each."""
+    index = (ROOT / MANUAL / "README.md").read_text(encoding="utf-8")
+    pages = dict.fromkeys(re.findall(r"\]\(([a-z/-]+\.md)[)#]", index))
+    return [{heading: [f"{MANUAL}/{page}" for page in pages if page.rpartition("/")[0] == folder]}
+            for folder, heading in FOLDERS.items()]
 
 
 def build(work: Path) -> Path:

@@ -35,7 +35,7 @@ def sound_runs(page, work):
 
 def main(program, etcd, *pages):
     failures = runs = 0
-    for page in map(Path, pages or [ROOT / "README.md", *sorted(ROOT.glob("scenarios/manual/*.md"))]):
+    for page in map(Path, pages or [ROOT / "README.md", *sorted(ROOT.glob("scenarios/manual/**/*.md"))]):
         with tempfile.TemporaryDirectory() as work:
             for name, is_on_etcd in sorted(set(sound_runs(page, Path(work)))):
                 target = ["--server", "etcd", "--server-binary", etcd] if is_on_etcd else []
