@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Regenerate run-page.png, the picture in the README and findings.md. Needs chromium.
-# For the picture in applications.md, run it after that page's fuzz command, with PICTURE=application-page.png and `last`.
-# For the one in drivers.md, use PICTURE=messages-page.png after the replay of rejoin.lua.
+# Regenerate start/run-page.png, which the README shows too. Needs chromium.
+# For the picture in guides/application.md, run it after that page's first fuzz command, with `last` and
+# PICTURE=guides/application-page.png.
 # usage: sh scenarios/manual/screenshot.sh PROGRAM [REPLAY-ARGUMENT...]
 # Run it from the source directory. The default run is a failure of etcd, which must have been downloaded.
 set -eu
@@ -20,4 +20,4 @@ set --
 [ "$(id -u)" != 0 ] || set -- --no-sandbox
 chromium --headless "$@" --disable-gpu --disable-background-networking --hide-scrollbars --log-level=3 \
     --user-data-dir="$work/profile" --window-size="${SIZE:-1440,800}" --virtual-time-budget=2000 \
-    --screenshot="$here/${PICTURE:-run-page.png}" "file://$work/run.html"
+    --screenshot="$here/${PICTURE:-start/run-page.png}" "file://$work/run.html"

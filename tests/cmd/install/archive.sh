@@ -34,7 +34,7 @@ faultline="$work/second prefix/bin/faultline"
 eval "gives 1 'expected random' replay $arguments"
 
 test_case "the tutorials work in an empty folder"
-pages=$source/scenarios/manual/getting-started.md
+pages=$source/scenarios/manual/start/first-scenario.md
 [ "${FAULTLINE_DEEP:-}" != 1 ] || pages=--tutorials
 python3 "$source/tests/manual/manual.py" "$faultline" "$pages" || fail "an example failed"
 finish
