@@ -197,12 +197,12 @@ def check_examples():
                "replicated": "--filter 'with a driver' --param turns=true --jobs 1"}
     environment = environment_for("default")
     environment["PATH"] = f"{WORK / 'my tools'}:{environment['PATH']}"
-    for name, page in {"cluster": "production", "flaky": "flaky-tests", "app": "applications", "replicated": "drivers"}.items():
+    for name, page in {"cluster": "your-cluster", "flaky": "flaky-tests", "app": "application", "replicated": "server"}.items():
         init = f"faultline init --example {name}"
         folder = WORK / f"example-{name}"
         folder.mkdir()
         command = printed_commands(shell(init, folder, environment)[1])[-1]
-        if f"--example {name}" not in (ROOT / f"scenarios/manual/{page}.md").read_text():
+        if f"--example {name}" not in (ROOT / f"scenarios/manual/guides/{page}.md").read_text():
             fail(page, f"found no {init}")
         if command.startswith("go ") and not shutil.which("go"):
             print(f"skipped: {command}: found no Go")

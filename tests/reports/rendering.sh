@@ -23,6 +23,6 @@ ends 0 sweep series.lua curves.lua -o figures --jobs 1
 ends 0 replay "$root/scenarios/failures/modes.lua" --scenario 'the leader loses power for 8 s' --seed 1 --export figures/run.svg
 
 set --
-[ "${FAULTLINE_DEEP:-}" != 1 ] || set -- "$root"/scenarios/manual/*.svg "$root"/scenarios/research/*.svg
+[ "${FAULTLINE_DEEP:-}" != 1 ] || set -- "$root"/scenarios/manual/*/*.svg "$root"/scenarios/research/*.svg
 $python "$here/rendering.py" figures "$@" || fail "see above"
 finish

@@ -13,7 +13,7 @@ fi
 install_build
 
 # That user may be unable to read the source tree.
-page=scenarios/manual/flaky-tests.md
+page=scenarios/manual/guides/flaky-tests.md
 mkdir -p source/tests/manual source/scenarios home
 cp "$root/tests/manual/manual.py" source/tests/manual
 cp -r "$root/scenarios/manual" source/scenarios

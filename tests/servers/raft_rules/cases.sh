@@ -91,14 +91,11 @@ has 'm3  *shown log  *log ends at 2, committed up to 1'
 has 'm2  *role  *leads term 2'
 
 test_case "a server that is not Raft keeps its report, and is not judged as Raft"
-for name in quorum.py quorum.lua rejoin.lua; do
-    sed -n "/^\`\`\`.* file=$name/,/^\`\`\`$/p" "$root/scenarios/manual/drivers.md" | sed '1d; $d' >$name
-done
-chmod +x quorum.py
 gives 1 'receive OFFER color' run rejoin.lua --server quorum.lua --jobs 1
 lacks '^cause\|^rule'
 has "Raft's rules were off: .*m1 sent m2 .OFFER"
 sed -i 's/version, _ = copies.get/version, _ = exchange/' quorum.py
+gives 0 ' 1 held' run rejoin.lua --server quorum.lua --jobs 1
 declare_raft quorum.lua
 gives 3 "not judged: .*the members' messages were not recognised" run rejoin.lua --server raft.lua --jobs 1
 has '^  raft  *not recognised: '

@@ -11,7 +11,7 @@ faultline=$work/usr/bin/faultline
 PATH=${etcd%/*}:$PATH
 gives 0 ' 1 held' run servers/claims --filter "follower's disk" --seeds 1 --server etcd
 gives 0 'swarm: server processes' list swarm --server etcd
-grep '^faultline init src' "$here/../../../scenarios/manual/applications.md" | PATH=$work/usr/bin:$PATH sh -e >out
+grep '^faultline init src' "$here/../../../scenarios/manual/guides/application.md" | PATH=$work/usr/bin:$PATH sh -e >out
 [ -f src/worker.py ] || fail "the manual's command did not copy the installed tutorial"
 if [ -x /usr/bin/python3 ]; then
     FAULTLINE=$faultline sh "$work/usr/share/faultline/scenarios/applications/run.sh" tutorial --seed 1 \
