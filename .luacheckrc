@@ -20,7 +20,7 @@ max_line_length = 120
 exclude_files = { "**/faultline.d.lua", "**/doubtful.lua", "tests/script/strict/cases/**",
   "tests/script/strict/defaults/**" }
 unused_args = false
--- Drivers have their own globals: scenarios/manual/driver-reference.md.
+-- Drivers have their own globals: scenarios/manual/reference/driver-functions.md.
 files["**/*driver.lua"] = {
   read_globals = {
     "tcp", "http", "exec", "unix", "base64", "url_encode", "grpc", "protobuf", "secret", "read_file", "write_file", "make_directory", "fail", "reject",

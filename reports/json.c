@@ -8,7 +8,7 @@
  *                  and `correction`: {documented truth counterexample}
  *   failure_modes   see json_modes.c
  *   findings     a list: {signature checker known count}, and of the shortest run
- *                  {file scenario seed time_ns sentence finding replay}; scenarios/manual/formats.md describes `finding`
+ *                  {file scenario seed time_ns sentence finding replay}; scenarios/manual/reference/formats.md describes `finding`
  *   unused_known a list: {file line pattern}, and perhaps `cause`, of the known-findings files
  *   not_tried    of a default fuzz campaign, a list: {name remedy}, and `reason` if the campaign leaves it out on purpose
  *   functions    with --coverage, a list: {package functions reached never_reached}

@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-/* The JSON report's list `failure_modes`, which scenarios/manual/formats.md describes. */
+/* The JSON report's list `failure_modes`, which scenarios/manual/reference/formats.md describes. */
 json_t *report_modes_json(const struct campaign *campaign);
 
 #endif

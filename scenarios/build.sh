@@ -57,7 +57,7 @@ case $destination in
 *) sh "$root/scenarios/install.sh" ;;
 esac
 if ! has_recent_tools; then
-    echo "build: expected gcc 16 or clang 22, and CMake 4.4, or later. Install them or micromamba, as scenarios/manual/installation.md describes" >&2
+    echo "build: expected gcc 16 or clang 22, and CMake 4.4, or later. Install them or micromamba, as scenarios/manual/start/install.md describes" >&2
     exit 2
 fi
 mkdir -p "$folder"

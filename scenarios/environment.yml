@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Everything that builds Faultline on x86-64 Linux without root; see manual/installation.md.
+# Everything that builds Faultline on x86-64 Linux without root; see manual/start/install.md.
 name: faultline
 channels:
   - conda-forge

@@ -265,11 +265,6 @@
 ---@field where? fun(message: faultline.message): any `where = nil`: for drop, hold and duplicate on a core: a predicate on each message
 ---@field times? integer `times = nil`: for drop, hold and duplicate on a core: act only on the first so many matching messages
 
----@class faultline.tolerates_options
----@field on? faultline.any_machine `on = nil`: the victim; nil: it may be any member
----@field bootstrap? boolean `bootstrap = false`: the fault would interrupt the first start
----@field requested? boolean `requested = false`: the user has named the fault, so the server need not claim to tolerate it
-
 ---@class faultline.nemesis_options
 ---@field kinds? string[] `kinds = nil`: names as for --faults. nil: crash power_off pause slow stall skew isolate partition cut disk_stall; also available: crash_all blackout stop recreate node_loss delay late lag storm loss mtu reset move disk_bandwidth disk_error sync_error disk_full membership
 ---@field on? faultline.cluster|faultline.any_machine|table `on = c`: the members, applications and sites to hit; lists may nest, and c stands for all members
@@ -410,19 +405,6 @@
 ---@field victims? faultline.any_member|faultline.any_member[] `victims = nil`: the members that fail in turn in the part minority; nil: all
 ---@field fault? "isolate"|"crash"|"power_off" `fault = "isolate"`: how they fail
 
----@class faultline.turn_options
----@field steps? integer `steps = nil`: cut the pivot off after so many of its steps, or after 5*E; 0: return at once; nil: the members must serve
----@field step? "sync"|"send" `step = "sync"`: what counts as a step, in answer to a peer's message
----@field hold_reply? boolean `hold_reply = false`: the pivot's last reply waits for a later turn too
----@field wait? faultline.duration `wait = 0`: connect the pivot only after another of the members has taken a step, or after this time
----@field slow? boolean `slow = false`: slow the pivot's clock for up to 2.5*E, so that another member campaigns first
----@field pause? boolean `pause = false`: pause the members outside the turn, so that their terms stay low
----@field lose? boolean `lose = false`: lose the messages that have waited between the members
----@field read? string `read = nil`: without steps: read this key before the write
----@field idle? boolean `idle = false`: with read: the members must serve that read, and get no write
----@field watch? faultline.duration `watch = 0`: if the members do not serve in time, ask for so much longer; the finding then says when they did
----@field context? string `context = nil`: what such a finding adds about the members, such as what one has missed
-
 ---@class faultline.replace_member_options
 ---@field joint? boolean `joint = false`: use one joint change
 
@@ -519,9 +501,6 @@
 ---@field exits? table<string, string|integer|string[]|integer[]> `exits = {}`: its final state, its statuses after stop, and the messages with which it may exit after disk_error, bad_data or lost_data
 ---@field optional_calls? string|string[] `optional_calls = {}`: unsupported system calls that it copes without, as Faultline names them
 ---@field thread_delay? faultline.duration `thread_delay = nil`: replaces the cluster option of that name on its machine
----@field is_test? boolean `is_test = false`: it runs tests: each that fails is a finding, and its children may crash
----@field may_lack_tests? boolean `may_lack_tests = false`: with is_test: a run is judged even if its runner reports no test
----@field ordered_events? boolean `ordered_events = false`: epoll reports events in Linux's order, instead of the seed's
 ---@field processors? integer `processors = 1`: how many its machine shows, up to 64; threads still run one at a time
 ---@field fuzz? boolean `fuzz = true`: false spares it from --faults, as for a workload or an observer
 
@@ -529,8 +508,6 @@
 ---@field hold? faultline.duration `hold = 20*ms`: how long it waits
 ---@field times? integer `times = 1`: how many passes are delayed, one after the other
 ---@field share? faultline.fraction `share = nil`: with the site "*": the seed chooses this share of all sites, and each delays for `hold`, or a half, a quarter or an eighth of it
----@field passes? 'faultline.next'|'faultline.all'|'faultline.some'|'faultline.none' `passes = "next"`: which passes wait: the next `times`, all, some within limits on time, or none
----@field all_lines? boolean `all_lines = false`: the share is also of the statements that do not synchronize, outside Go
 ---@field lasting? boolean `lasting = false`: it applies to every process of the machine for the rest of the run, also after restarts
 
 ---@class faultline.application_signal_options
@@ -543,8 +520,6 @@
 ---@field hold? faultline.duration `hold = 20*ms`: how long it waits
 ---@field times? integer `times = 1`: how many passes are delayed, one after the other
 ---@field share? faultline.fraction `share = nil`: with the site "*": the seed chooses this share of all sites, and each delays for `hold`, or a half, a quarter or an eighth of it
----@field passes? 'faultline.next'|'faultline.all'|'faultline.some'|'faultline.none' `passes = "next"`: which passes wait: the next `times`, all, some within limits on time, or none
----@field all_lines? boolean `all_lines = false`: the share is also of the statements that do not synchronize, outside Go
 ---@field lasting? boolean `lasting = false`: it applies to every process of the machine for the rest of the run, also after restarts
 
 ---@class faultline.may_exit_options
@@ -699,9 +674,6 @@ function cluster:await_leader(options) end
 ---`c:end_boot()`: with seeds_per_boot: from here on, each seed makes its own random choices
 function cluster:end_boot() end
 
----`c:declare{tolerance=, intends=}`: add to those options of the scenario for the rest of the run, so that the seeds of a boot can differ in them
-function cluster:declare(options) end
-
 ---`c:demand{rule=, reached=}`: for a regression test: fail if a member breaks this rule of Raft, and give no verdict unless some run has reached each state of the list: "snapshot", "snapshot transfer"
 function cluster:demand(options) end
 
@@ -775,10 +747,6 @@ function cluster:workload(name, options) end
 ---@return table<string, string>
 function cluster:isolation_levels() end
 
----`c:data_files()`: return the part of a path by which a driver names its data files, for m:disk{file=}; or nil
----@return string?
-function cluster:data_files() end
-
 ---`c:add_member{learner=, on=m, start=true, within=}`: add a member and return it once it serves
 ---@param options? faultline.add_member_options
 ---@return faultline.member|false, faultline.error?
@@ -842,12 +810,6 @@ function cluster:evict(options) end
 ---`c:rollout()`: begin a rolling restart of each StatefulSet
 function cluster:rollout() end
 
----`c:service(name)`: create one service of the Compose file, without order, health checks or restarts; a:restart() starts it; return the application
-function cluster:service(name) end
-
----`c:kill_commands()`: kill all running test commands
-function cluster:kill_commands() end
-
 ---`c:endpoints(members)`: with --server: return the client URLs of these members, or of all, separated by commas; for a driver, their host names
 ---@return string
 function cluster:endpoints(members) end
@@ -866,11 +828,6 @@ function cluster:lost() end
 ---@return faultline.fault|false, string?
 function cluster:inject(kind, options) end
 
----`c:tolerates(kind, {on=, bootstrap=, requested=})`: return whether labels, the server's guarantees and the limit on damage allow this fault; if not, also the reason
----@param options? faultline.tolerates_options
----@return boolean, string?
-function cluster:tolerates(kind, options) end
-
 ---`c:nemesis{kinds={…}, on={…}, every=dist, during=, heal_after=dist}`: inject random faults in the background, using the scenario's random stream
 ---@param options? faultline.nemesis_options
 function cluster:nemesis(options) end
@@ -881,10 +838,6 @@ function cluster:measure_failure(fn) end
 ---`c:audit{steps={…}, victims={…}, fault=}`: check that each member of a healed, idle cluster works; return false if a part of that could not be checked
 ---@param options? faultline.audit_options
 function cluster:audit(options) end
-
----`c:turn(members, {steps=, step=, hold_reply=, wait=, slow=, pause=, lose=, read=, idle=, watch=, context=})`: on a server, connect only these members until the next turn; the last is the pivot. Return the member that has served a write, or with steps, whether the pivot has taken them
----@param options? faultline.turn_options
-function cluster:turn(members, options) end
 
 ---`c:lease_margin()`: return the smallest margin by which a lease outlived its guarantee, or nil
 ---@return faultline.duration?
@@ -1241,10 +1194,6 @@ local lease = {}
 ---@return boolean
 function lease:alive() end
 
----`lease:emulated()`: test whether a driver grants leases without asking its server
----@return boolean
-function lease:emulated() end
-
 ---`lease:ttl{keys=}`: return the remaining TTL, or nil if the lease has ended
 ---@param options? faultline.lease_ttl_options
 ---@return integer|false|nil, faultline.error?
@@ -1366,12 +1315,6 @@ function application:on(pattern, fn) end
 ---@param options? faultline.application_await_options
 ---@return string
 function application:await(pattern, options) end
-
----`a:command(name)`: run a service's test command, such as "main/first_a", and fail the run unless it exits with 0; return 0, or nil if it was killed
-function application:command(name) end
-
----`a:health()`: run a service's health check once; return true if it passes
-function application:health() end
 
 ---`a:crash()`: kill all its processes; the page cache survives
 function application:crash() end
@@ -1556,18 +1499,6 @@ function offers(name) end
 ---`system_name()`: return the system under test as reports name it, such as "etcd 3.5.30"
 function system_name() end
 
----`default_members(preferred)`: return the number of members that the driver declares, or nil without a driver. Outside run, return the preferred number instead, if the driver leaves it open and such a cluster boots
-function default_members(preferred) end
-
----`members_for_quorums(preferred)`: return the preferred number of members, or the nearest one that suits the quorums of the driver or of --quorums; and how many of them can fail, whichever they are
-function members_for_quorums(preferred) end
-
----`largest_value(limit)`: for a fuzzer of your own, outside run: boot the driver's cluster, and return the largest of 0, 110, 900, 7000 and 250000 bytes that it stores as a value, but at most the limit, by default 7000; nil without a driver
-function largest_value(limit) end
-
----`checker_runs(name)`: test whether the target supports this checker and --checks leaves it enabled
-function checker_runs(name) end
-
 ---`note(text)`: add a line to the trace
 function note(text) end
 
@@ -1637,52 +1568,12 @@ function constant(x) end
 ---@return faultline.distribution
 function empirical(durations, shares) end
 
----`quantile(delay, share)`: return the duration below which that share of a delay's draws lies
----@return faultline.duration
-function quantile(delay, share) end
-
----`recovery_step(recovery, step, cond)`: for a fuzzer of your own: make a recovery or one of its points known to the report; a true cond says that a fault has struck there, or without a step, that the recovery ran and had none
-function recovery_step(recovery, step, cond) end
-
 ---`not_applicable(reason)`: end a run that has nothing to test; it counts neither as held nor as failed
 function not_applicable(reason) end
-
----`not_tested(subject, reason)`: make the report warn that a subject was not tested; if every run says so, so does its row on the console, but the verdict stays
-function not_tested(subject, reason) end
 
 ---`reached(name, cond, case)`: count the runs in which a rare state occurs. Call it with a false cond first, so that fuzz can list the state even if no run reaches it. A default fuzzer then also lists the case as not tried
 function reached(name, cond, case) end
 
----`has_known_bug(id)`: test whether the server's catalogue lists this bug for its version
----@return boolean
-function has_known_bug(id) end
-
----`choose_evenly(name, list)`: return an item, so that every #list seeds (before c:end_boot(), boots) get each once, in an order that depends on the name
----@return any
-function choose_evenly(name, list) end
-
----`choose_in_turn(list)`: like choose_evenly, but in the list's order; later calls of both count only the seeds that get this item
----@return any
-function choose_in_turn(list) end
-
----`declare_param(name, {values=, unlisted=, list=})`: return the text that --param gave, or nil, and refuse one that is not in `values`. Those in `unlisted` are accepted too, but the error does not suggest them. With `list`, the text may be several values with commas
----@return string?
-function declare_param(name, options) end
-
----`param_used(name, value, cond)`: for a fuzzer that may skip a value of --param: a campaign is not judged unless cond is true in some run
-function param_used(name, value, cond) end
-
----`fault_kinds()`: return the faults that --faults knows, by name and alias: {name=, alias=, needs= (a capability), members= (the fewest), exclusion= (in Compose labels), method=, undo=, fuzzers=, inject=}; inject(m), if present, returns the function that undoes the fault
----@return table<string, table>
-function fault_kinds() end
-
----`random_fault()`: for a fuzzer of your own: call it before a fault on which no assertion relies, and skip the fault if it returns false
-function random_fault() end
-
 ---`regression{seeds=, draws=, keep=, inject=}`: written by shrink and the prompt: run one scenario of this file with the inputs of a failure
 ---@param options? faultline.regression_options
 function regression(options) end
-
----`requested_faults()`: for a fuzzer of your own: return the value of --faults, or nil
----@return string?
-function requested_faults() end

@@ -69,7 +69,7 @@ if ! command -v dpkg-query >/dev/null 2>&1 || ! command -v apt-get >/dev/null 2>
     done
     if [ -n "$missing" ]; then
         echo "install: this system has no apt-get, and lacks the equivalents of these Debian packages:$missing" >&2
-        echo "Install them with its package manager, or from conda-forge: scenarios/manual/installation.md describes both." >&2
+        echo "Install them with its package manager, or from conda-forge: scenarios/manual/start/install.md describes both." >&2
     fi
     [ -z "$unknown" ] || echo "install: without apt-get, these were not found, and only some features need them:$unknown" >&2
     exit 0
@@ -107,7 +107,7 @@ if [ -z "$is_root" ]; then
         exit 0
     else
         echo "install: installing $count missing packages requires root or sudo." >&2
-        echo "scenarios/manual/installation.md shows how to do without. An administrator can paste this line:" >&2
+        echo "scenarios/manual/start/install.md shows how to do without. An administrator can paste this line:" >&2
         echo "apt-get update && apt-get install -y --no-install-recommends$missing" >&2
         exit 2
     fi

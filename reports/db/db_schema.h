@@ -4,7 +4,7 @@
 #define REPORTS_DB_DB_SCHEMA_H
 
 /* What older programs can read. Tables that are added raise nothing: these pass over them,
- * and files without them are read as well (scenarios/manual/formats.md). */
+ * and files without them are read as well (scenarios/manual/reference/formats.md). */
 #define REPORT_DB_SCHEMA 2
 
 /* A file with a gate (db_gates.h) or with remembered runs (db_retries.c) has a later version. An older program would pass

@@ -1,4 +1,4 @@
-/* A finding as JSON: its one form in workers' results, results files and reports. scenarios/manual/formats.md describes it. */
+/* A finding as JSON: its one form in workers' results, results files and reports. scenarios/manual/reference/formats.md describes it. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_FINDING_JSON_H
 #define SIM_CAMPAIGN_FINDING_JSON_H

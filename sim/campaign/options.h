@@ -95,7 +95,7 @@ struct campaign_option {
     const char *takes;                  /* What stands for the value in the help; NULL for a switch. */
     bool (*accepts)(const char *value); /* NULL: any text that is not empty. */
     const char *expected;               /* What an error says about the value; NULL: `takes`. */
-    const char *help;                   /* NULL for an earlier name, which works but is not listed. */
+    const char *help;                   /* NULL for an option that works but is not listed. */
     enum campaign_option_task task;
 
     enum campaign_option_merge merge;

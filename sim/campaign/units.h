@@ -1,5 +1,5 @@
 /* Metrics as people read them. Unless `record` has declared a metric's unit, its name implies that: see
- * scenarios/manual/measurements.md. */
+ * scenarios/manual/reference/metrics.md. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_UNITS_H
 #define SIM_CAMPAIGN_UNITS_H

@@ -1,7 +1,7 @@
 /* The one answer to "are these members enough?". Checkers, the end of a run, the audit and the fuzzers ask here, and
  * compute no majority themselves.
  *
- * A declaration gives one rule for elections and one for commits; scenarios/manual/protocol-variants.md has its notation.
+ * A declaration gives one rule for elections and one for commits; scenarios/manual/guides/protocol-variants.md has its notation.
  * Every function takes NULL for no declaration, and then answers for majorities. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CHECK_QUORUMS_H

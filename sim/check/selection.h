@@ -26,7 +26,7 @@ struct check_topic {
 enum { CHECK_TOPIC_COUNT = 20 };
 extern const struct check_topic check_topics[CHECK_TOPIC_COUNT];
 
-/* Parses a list as described in scenarios/manual/checkers.md. On failure, writes the reason to `error`. */
+/* Parses a list as described in scenarios/manual/reference/checkers.md. On failure, writes the reason to `error`. */
 bool check_selection_parse(const char *text, struct check_selection *out, char *error, size_t size);
 
 #endif

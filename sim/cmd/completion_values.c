@@ -3,6 +3,7 @@
 
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/init_examples.h"
+#include "sim/script/reference.h"
 #include "sim/script/script.h"
 #include "sim/world/faults/table.h"
 
@@ -69,6 +70,8 @@ void cmd_values_print_api_names(FILE *out)
     uint32_t count = 0;
     const struct script_api_line *calls = script_api(&count);
     for (uint32_t i = 0; i < count; i++) {
-        fprintf(out, " %s", calls[i].name);
+        if (!script_reference_is_internal(calls[i].of, calls[i].name)) {
+            fprintf(out, " %s", calls[i].name);
+        }
     }
 }

@@ -15,16 +15,6 @@ static const char *object_of(const struct sim_fault_row *row)
     return row->objects & SIM_ON_MEMBER ? "m" : "cli";
 }
 
-/* The table cites pages from the root, and the manual links to its own pages directly. */
-static void print_for_manual(const char *text, FILE *out)
-{
-    static const char folder[] = "scenarios/manual/";
-    for (const char *link; (link = strstr(text, folder)); text = link + strlen(folder)) {
-        (void)fwrite(text, 1, (size_t)(link - text), out);
-    }
-    (void)fputs(text, out);
-}
-
 static void print_calls(FILE *out)
 {
     (void)fputs("| Call | Effect | Ends with | Targets | Native |\n|---|---|---|---|---|\n", out);
@@ -34,9 +24,9 @@ static void print_calls(FILE *out)
         if (!row->method) {
             continue;
         }
-        (void)fprintf(out, "| `%s:%s%s` | ", object_of(row), row->method, row->arguments);
-        print_for_manual(row->effect, out);
-        (void)fputs(" | ", out);
+        char effect[512];
+        (void)fprintf(out, "| `%s:%s%s` | %s | ", object_of(row), row->method, row->arguments,
+                      cmd_page_without_links(row->effect, effect, sizeof effect));
         if (undo) {
             (void)fprintf(out, "`%s` ", undo);
         } else if (row->undo == SIM_UNDO_KUBERNETES) {

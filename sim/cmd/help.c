@@ -31,7 +31,7 @@ int cmd_version(struct cmd_line *line)
 
 static void print_uses(void)
 {
-    sim_console_print_page(stdout, "Test a failure with a scenario (faultline help getting-started)\n"
+    sim_console_print_page(stdout, "Test a failure with a scenario (faultline help first-scenario)\n"
                                    "    faultline init --example failures\n"
                                    "    faultline run leader.lua\n"
                                    "Run your scenarios in CI (faultline help ci)\n"
@@ -57,7 +57,7 @@ static void print_overview(void)
         "\n"
         "faultline COMMAND -h           the usual options of a command; --help has all\n"
         "faultline help WORD…           the functions and sections that match, as in help lease\n"
-        "faultline help manual|PAGE     the path of the manual, or of a page such as getting-started\n"
+        "faultline help manual|PAGE     the path of the manual, or of a page such as first-scenario\n"
         "faultline help PAGE#SECTION    that section\n"
         "faultline help options         shared options, which help COMMAND --brief only names\n"
         "faultline help api [NAME]      the scenario API, or on a terminal, one function\n"
@@ -124,6 +124,9 @@ int cmd_help(struct cmd_line *line)
     }
     if (page && line->word_count == 1) {
         cmd_help_name_functions(topic);
+        if (isatty(STDOUT_FILENO)) { /* Scripts read only the path from a pipe. */
+            (void)cmd_help_print_definitions(line);
+        }
         puts(page);
         return CMD_HELD;
     }

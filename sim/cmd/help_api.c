@@ -13,29 +13,31 @@
 
 enum { WRITTEN_COLUMNS = 44, NAME_BYTES_MAX = 128 };
 
-static void print_row(const struct script_api_line *line)
+static void print_rows(const struct script_api_line *lines, uint32_t count, const char *before_heading)
 {
-    sim_console_print(stdout, WRITTEN_COLUMNS + 3, "  %-*s %s", WRITTEN_COLUMNS, line->written, line->text);
+    const char *of = "";
+    for (const struct script_api_line *line = lines; line < lines + count; line++) {
+        if (script_reference_is_internal(line->of, line->name)) {
+            continue;
+        }
+        if (strcmp(of, line->of) != 0) {
+            of = line->of;
+            printf("\n%s%s\n", before_heading, of);
+        }
+        sim_console_print(stdout, WRITTEN_COLUMNS + 3, "  %-*s %s", WRITTEN_COLUMNS, line->written,
+                          line->text);
+    }
 }
 
 void cmd_help_print_api(void)
 {
     uint32_t count = 0;
     const struct script_api_line *lines = script_api(&count);
-    for (uint32_t i = 0; i < count; i++) {
-        if (i == 0 || strcmp(lines[i - 1].of, lines[i].of) != 0) {
-            printf("%s%s\n", i == 0 ? "" : "\n", lines[i].of[0] == '\0' ? "globals" : lines[i].of);
-        }
-        print_row(&lines[i]);
-    }
+    puts("globals");
+    print_rows(lines, count, "");
 
     lines = script_api_options(&count);
-    for (uint32_t i = 0; i < count; i++) {
-        if (i == 0 || strcmp(lines[i - 1].of, lines[i].of) != 0) {
-            printf("\noptions of %s\n", lines[i].of);
-        }
-        print_row(&lines[i]);
-    }
+    print_rows(lines, count, "options of ");
 }
 
 /* What the user asked for: "c:isolate" has the owner "c", and "cluster.members" the owner "cluster". */
@@ -156,7 +158,7 @@ int cmd_help_print_api_entry(const char *name)
     if (nearest) {
         fprintf(stderr, "; did you mean %s?", nearest);
     }
-    (void)fputs("\nthe functions of drivers: faultline help driver-reference#functions\n", stderr);
+    (void)fputs("\nthe functions of drivers: faultline help driver-functions\n", stderr);
     return CMD_WRONG;
 }
 

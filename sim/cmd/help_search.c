@@ -1,10 +1,12 @@
 /* SQLite's full-text search stems the words and ranks by BM25. Its index is built in memory for each search. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/affixes.h"
 #include "sim/base/console.h"
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/manual_pages.h"
+#include "sim/script/reference.h"
 #include "sim/script/script.h"
 
 #include <ctype.h>
@@ -94,21 +96,33 @@ static enum exactness exactness_of(const struct script_api_line *line, const cha
     return NAMED;
 }
 
+/* An internal name is found only by itself. */
+static void add_api_line(sqlite3 *index, const struct script_api_line *line, struct entry entry,
+                         const char *topic)
+{
+    entry.body = entry.detail = line->text;
+    entry.weight = 1;
+    entry.exactness = exactness_of(line, topic);
+    if (entry.exactness != NOT_NAMED || !script_reference_is_internal(line->of, line->name)) {
+        add_entry(index, entry);
+    }
+}
+
 static void add_api(sqlite3 *index, const char *topic)
 {
     uint32_t count = 0;
     const struct script_api_line *lines = script_api(&count);
     for (const struct script_api_line *line = lines; line < lines + count; line++) {
-        add_entry(index, (struct entry){line->written, line->text, line->written, line->text, ENTRY_FUNCTION,
-                                        1, exactness_of(line, topic)});
+        struct entry entry = {.title = line->written, .label = line->written, .kind = ENTRY_FUNCTION};
+        add_api_line(index, line, entry, topic);
     }
 
     lines = script_api_options(&count);
     for (const struct script_api_line *line = lines; line < lines + count; line++) {
         char label[LABEL_BYTES];
         (void)snprintf(label, sizeof label, "%s { %s }", line->of, line->written);
-        add_entry(index, (struct entry){line->name, line->text, label, line->text, ENTRY_OPTION, 1,
-                                        exactness_of(line, topic)});
+        add_api_line(index, line, (struct entry){.title = line->name, .label = label, .kind = ENTRY_OPTION},
+                     topic);
     }
 }
 
@@ -128,9 +142,10 @@ static size_t add_section(sqlite3 *index, const char *name, const struct cmd_pag
     }
     char *body = campaign_text_close(&stream);
 
-    /* The API has its own entries. The other two pages name nearly every subject, but explain none. */
+    /* The API has its own entries, and the other pages are not what a user looks for. */
     struct entry entry = {.title = title, .body = body, .label = label, .kind = ENTRY_SECTION, .weight = 1};
-    if (strcmp(name, "reference") == 0 || strcmp(name, "changelog") == 0 || strcmp(name, "upgrading") == 0) {
+    if (strcmp(name, "reference/lua") == 0 || strcmp(name, "changelog") == 0 ||
+        sim_starts_with(name, "internals/")) {
         entry.weight = overview_weight;
     }
     add_entry(index, entry);

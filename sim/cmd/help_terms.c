@@ -1,5 +1,6 @@
-/* Defines a term for a user who has met it on the console. The checkers' table and the manual's glossary own the
- * definitions, so this file has none. Only a whole term matches, in any case; help_search.c finds related text. */
+/* Defines a term for a user who has met it on the console. The checkers' table and the manual own the definitions: the
+ * glossary has the common terms, and a rarer one is in a table with the same header, on the page of its subject.
+ * Only a whole term matches, in any case; help_search.c finds related text. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/console.h"
 #include "sim/base/text.h"
@@ -69,50 +70,41 @@ static bool print_row_if_defining(const char *markdown, const char *term)
     return true;
 }
 
-static int print_glossary_entry(const char *term)
+struct lookup {
+    char term[TERM_BYTES];
+    int count; /* Of the definitions that were printed. */
+};
+
+static void print_entries_of_page(void *context, const char *, const struct cmd_page *page)
 {
-    struct cmd_page page;
-    const char *path = cmd_help_find_page("concepts");
-    if (!path || !cmd_page_read(path, &page)) {
-        return 0;
-    }
-
-    int count = 0;
-    size_t row_number = 0;
-    bool is_in_glossary = false;
-    for (size_t slot = 0; slot < page.count; slot++) {
-        const struct cmd_page_line *line = &page.lines[slot];
-        if (line->kind == CMD_PAGE_HEADING) {
-            is_in_glossary = strcmp(line->text, "## Glossary") == 0;
-        }
-        if (!is_in_glossary || line->kind != CMD_PAGE_ROW) {
-            continue;
-        }
-
-        bool is_header = row_number++ == 0;
-        if (!is_header && print_row_if_defining(line->text, term)) {
-            count++;
+    struct lookup *lookup = context;
+    bool is_in_table = false;
+    for (const struct cmd_page_line *line = page->lines; line < page->lines + page->count; line++) {
+        if (strcmp(line->text, "| Term | Meaning |") == 0) {
+            is_in_table = true;
+        } else if (line->kind == CMD_PAGE_BLANK) {
+            is_in_table = false;
+        } else if (is_in_table && print_row_if_defining(line->text, lookup->term)) {
+            lookup->count++;
         }
     }
-    cmd_page_release(&page);
-    return count;
 }
 
 int cmd_help_print_definitions(const struct cmd_line *line)
 {
-    char term[TERM_BYTES] = "";
+    struct lookup lookup = {};
     for (uint32_t slot = 0; slot < line->word_count; slot++) {
-        sim_text_append_item(term, sizeof term, " ", "%s", line->words[slot]);
+        sim_text_append_item(lookup.term, sizeof lookup.term, " ", "%s", line->words[slot]);
     }
 
-    int count = print_checker(term);
-    count += print_glossary_entry(term);
+    lookup.count = print_checker(lookup.term);
+    cmd_pages_visit(print_entries_of_page, &lookup);
 
-    size_t size = strlen(term);
-    bool may_be_plural = size > 1 && term[size - 1] == 's';
-    if (count == 0 && may_be_plural) {
-        term[size - 1] = '\0';
-        count = print_glossary_entry(term);
+    size_t size = strlen(lookup.term);
+    bool may_be_plural = size > 1 && lookup.term[size - 1] == 's';
+    if (lookup.count == 0 && may_be_plural) {
+        lookup.term[size - 1] = '\0';
+        cmd_pages_visit(print_entries_of_page, &lookup);
     }
-    return count;
+    return lookup.count;
 }

@@ -91,7 +91,9 @@ static const struct row {
       .server = "etcd",
       .packages = "python3"},
      .shipped = "applications/tutorial"},
-    {{.name = "compose", .summary = "a Compose project, and scripts that assemble images", .page = "compose"},
+    {{.name = "compose",
+      .summary = "a Compose project, and scripts that assemble images",
+      .page = "deployment"},
      .shipped = "compose"},
 };
 

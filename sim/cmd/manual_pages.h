@@ -36,7 +36,7 @@ void cmd_page_anchor(const char *title, char anchor[CMD_ANCHOR_BYTES]);
 /* Keeps the text of each Markdown link, and drops its target. Returns `out`. */
 const char *cmd_page_without_links(const char *markdown, char *out, size_t capacity);
 
-/* Takes a page with or without its folder, and ignores an ending or an anchor: "start/ci.md", "verdicts#held".
+/* Takes a page with or without its folder, and ignores an ending or an anchor: "start/ci", "verdicts#held".
  * Returns its file, or NULL. The result is never freed. */
 const char *cmd_page_find(const char *name);
 

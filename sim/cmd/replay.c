@@ -602,7 +602,7 @@ static int replay_unit(struct replay *replay, const struct campaign_unit *unit)
         } else {
             fputs("remove --digest", replay->printer.out);
         }
-        fputs("; see faultline help images#when-a-replay-differs\n"
+        fputs("; see faultline help campaigns#when-a-replay-differs\n"
               "not judged: the replay differs from the recorded run, and shows no failure\n",
               replay->printer.out);
         outcome.verdict = SCRIPT_UNJUDGED;

@@ -1,5 +1,5 @@
 /* Explains a violation by experiment: which faults it needs, and when it became inevitable.
- * The method is in scenarios/manual/debugging-reference.md. */
+ * The method is in scenarios/manual/reference/debugging.md. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_EXPLAIN_EXPLAIN_H
 #define SIM_EXPLAIN_EXPLAIN_H

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/define.h"
 
+#include "sim/script/reference.h"
 #include "sim/script/script.h"
 
 #include <ctype.h>
@@ -87,16 +88,10 @@ static const struct {
     {"", "choose", "any"},
     {"", "shuffle", "any[]"},
     {"", "param", "any"},
-    {"", "choose_evenly", "any"},
-    {"", "choose_in_turn", "any"},
     {"", "at", "trigger"},
-    {"", "has_known_bug", "boolean"},
     {"", "begin_step", "boolean"},
     {"", "compared_systems", "string[]?"},
-    {"", "declare_param", "string?"},
     {"", "cluster_description", "table?"},
-    {"", "fault_kinds", "table<string, table>"},
-    {"", "requested_faults", "string?"},
     {"", "uniform", "distribution"},
     {"", "normal", "distribution"},
     {"", "lognormal", "distribution"},
@@ -104,15 +99,12 @@ static const struct {
     {"", "pareto", "distribution"},
     {"", "constant", "distribution"},
     {"", "empirical", "distribution"},
-    {"", "quantile", "duration"},
     {"", "scenario", "fun(options: scenario_options)"},
     {"", "fuzzer", "fun(options: table)"},
     {"", "experiment", "fun(options: scenario_options)"},
     {"cluster", "members", "member[]"},
     {"cluster", "leaders", "member[]"},
-    {"cluster", "data_files", "string?"},
     {"cluster", "inject", "fault|false, string?"},
-    {"cluster", "tolerates", "boolean, string?"},
     {"cluster", "workload", "table"},
     {"cluster", "isolation_levels", "table<string, string>"},
     {"cluster", "followers", "member[]"},
@@ -201,7 +193,6 @@ static const struct {
     {"client", "invoke", "boolean, any"},
     {"client", "async", "handle"},
     {"lease", "alive", "boolean"},
-    {"lease", "emulated", "boolean"},
     {"lease", "ttl", "integer|false|nil, error?"},
     {"lease", "keepalive", "integer|false, error?"},
     {"lease", "revoke", "boolean, error?"},
@@ -325,6 +316,9 @@ static void print_options_type(const struct script_api_line *line, const char *c
 
 static void print_function(const struct script_api_line *line, const char *class, FILE *out)
 {
+    if (script_reference_is_internal(line->of, line->name)) {
+        return;
+    }
     const char *type = answer_type(line);
     fprintf(out, "\n---`%s`: %s\n", line->written, line->text);
     print_options_type(line, class, out);
@@ -403,6 +397,9 @@ static void print_options(FILE *out)
     const struct script_api_line *options = script_api_options(&count);
     const char *of = "";
     for (uint32_t i = 0; i < count; i++) {
+        if (script_reference_is_internal(options[i].of, options[i].name)) {
+            continue;
+        }
         if (strcmp(options[i].of, of) != 0) {
             of = options[i].of;
             fprintf(out, "\n---@class faultline.%s_options\n", of);

@@ -1,5 +1,5 @@
-/* Generates the lists of scenarios/manual/reference.md from api.def. A call's options stand below it. Tables
- * that are the value of another option, such as `cluster`, get sections of their own. */
+/* Writes api.def as Markdown lists. A call's options stand below it. Tables that are the value of another option, such as
+ * `cluster`, get sections of their own. tests/manual/generate.py divides the lines among the manual's pages. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/reference.h"
 
@@ -33,6 +33,35 @@ static struct group find_group(const char *name)
         }
     }
     return group;
+}
+
+bool script_reference_is_internal(const char *of, const char *name)
+{
+    /* A part of `of`, and the names between spaces. NULL stands for all options of an internal call. */
+    static const char *const groups[][2] = {
+        {"",
+         " checker_runs choose_evenly choose_in_turn declare_param default_members fault_kinds has_known_bug"
+         " largest_value members_for_quorums not_tested param_used quantile random_fault recovery_step"
+         " requested_faults "},
+        {"cluster", " data_files declare kill_commands service tolerates turn "},
+        {"tolerates", NULL},
+        {"turn", NULL},
+        {"lease", " emulated "},
+        {"app", " command health is_test may_lack_tests ordered_events "},
+        {"hold_at", " all_lines passes "},
+    };
+
+    char word[64];
+    (void)snprintf(word, sizeof word, " %s ", name);
+    for (size_t slot = 0; slot < sizeof groups / sizeof groups[0]; slot++) {
+        const char *owner = groups[slot][0];
+        const char *names = groups[slot][1];
+        bool is_owner = owner[0] == '\0' ? of[0] == '\0' : strstr(of, owner) != NULL;
+        if (is_owner && (!names || strstr(names, word))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Whether some option has the type NAME_options. */
@@ -139,6 +168,12 @@ static bool repeats_cluster_option(const struct script_api_line *option)
     return strncmp(option->text, prefix, strlen(prefix)) == 0;
 }
 
+static void print_text(const struct script_api_line *line, FILE *out)
+{
+    fprintf(out, ": %s%s\n", line->text,
+            script_reference_is_internal(line->of, line->name) ? " (internal)" : "");
+}
+
 static void print_option(const struct script_api_line *option, const char *indent, FILE *out)
 {
     const char *value = strchr(option->written, '=') + 1;
@@ -148,7 +183,7 @@ static void print_option(const struct script_api_line *option, const char *inden
     if (!default_shows_type(option)) {
         fprintf(out, " (`%s`)", option->type);
     }
-    fprintf(out, ": %s\n", option->text);
+    print_text(option, out);
 }
 
 static void print_group(struct group group, const char *indent, FILE *out)
@@ -217,7 +252,7 @@ static uint32_t print_calls(FILE *out)
         struct group group = group_of_call(&lines[i]);
         print_usage(lines[i].written, group.count > 0, out);
         print_need(&lines[i], out);
-        fprintf(out, ": %s\n", lines[i].text);
+        print_text(&lines[i], out);
         print_group(group, "  ", out);
         option_count += group.count;
     }

@@ -1,5 +1,5 @@
 /* Points of a member's own work at which a scenario may act: `before:sync Entry`,
- * `send MsgVoteResp`, `role:leader` (scenarios/manual/faults.md). They come from what a
+ * `send MsgVoteResp`, `role:leader` (scenarios/manual/reference/faults.md). They come from what a
  * member asks of its host and tells its observer, never from hooks in the core. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_POINT_H

@@ -61,7 +61,7 @@ gives 0 '^  --no-checkpoints' run --help
 
 test_case "the help opens with the three uses, and finds the manual"
 ends 0 help
-is "their pages" 'getting-started ci experiments' "$(head -n 12 said | sed -n 's/.*(faultline help \(.*\))$/\1/p' | paste -s -d ' ')"
+is "their pages" 'first-scenario ci experiments' "$(head -n 12 said | sed -n 's/.*(faultline help \(.*\))$/\1/p' | paste -s -d ' ')"
 sed -n 's/^    faultline //p' said | head -n 5 >commands
 mkdir uses
 while read -r command; do
@@ -70,8 +70,8 @@ while read -r command; do
     (cd uses && ln -sfn "$root/scenarios/research" research && "$faultline" $command >../out 2>&1) || fail "$command has failed"
 done <commands
 has 'Your first scenario' "$("$faultline" help manual)"
-has '^# Your first scenario' "$("$faultline" help getting-started)"
-has '^# Report a bug' "$("$faultline" help bug-reports)"
+has '^# Your first scenario' "$("$faultline" help first-scenario)"
+has '^# Limits' "$("$faultline" help reference/limits)"
 ends 2 help ../README
 
 test_case "one --cluster takes the pages that the shell expands, in their order"

@@ -158,28 +158,6 @@ remedy nothing-was-checked run foreign.lua --seeds 1
 has 'what to do: try --server etcd'
 is "the last line" "not judged: no scenario applies to this target" "$(tail -n 1 out)"
 
-test_case "the manual has each remedy's section"
-sed -n '/^## The cluster did not serve/,/^## Too few runs to tell/s/^## //p' \
-    "$("$faultline" help scenarios/manual/verdicts.md)" | tr 'A-Z ' 'a-z-' | sort >sections
-(cd "$root/sim/campaign/verdicts" && cat remedies.c reasons.def conclusion.c) | tr -d '\n' |
-    grep -o ', *"[a-z]*-[-a-z]*"}' | cut -d '"' -f 2 | sort -u >named
-is "sections" "$(cat sections)" "$(cat named)"
-
-test_case "messages name a page by a command that finds it, and never by its path in the source"
-find "$root/sim" "$root/reports" \( -name '*.c' -o -name '*.lua' -o -name options.def -o -name evidence.def -o -name api.def \) \
-    -exec grep -hE '^[^"]*"[^"]*(manual/|see faultline help [a-z-]+[#)])' {} + >pointers
-lacks 'manual/[a-z-]*\.md' pointers
-sed -n 's/.*see faultline help \([a-z][a-z#-]*\).*/\1/p' pointers >topics
-has '^verdicts#' topics
-while read -r topic; do
-    gives 0 '/manual/[a-z-]*\.md$' help "${topic%#*}"
-    case $topic in *#?*)
-        sed -n 's/^##* //p' "$(cat out)" | tr 'A-Z ' 'a-z-' >sections
-        has "^${topic#*#}\$" sections
-        ;;
-    esac
-done <topics
-
 test_case "a fuzzer's own counts appear only with -v"
 scenario counts "$crash record('skipped_faults', 1)" 'tags = { "swarm" },' >counts.lua
 gives 0 'skipped_faults' run counts.lua --seeds 1 -v

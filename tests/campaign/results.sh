@@ -34,7 +34,7 @@ says "--against: "
 ends 3 merge "$work/1.db" "$work/3.db" -o "$work/most.db"
 says "not judged: shard 2 of 3 is missing: seeds 2 5 8 of \"a budget\""
 
-# Files of older programs (scenarios/manual/formats.md): three seeds held, and one of three did not.
+# Files of older programs (scenarios/manual/reference/formats.md): three seeds held, and one of three did not.
 old=../reports/old/results-c50f417.db
 cp "$old" "$work/old.db"
 ends 1 report "$work/old.db" -o "$work/old.json"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# test (slow, unsanitized): PROGRAM ROOT/scenarios/manual/histories.md
+# test (slow, unsanitized): PROGRAM ROOT/scenarios/manual/reference/histories.md
 """fields.py PROGRAM MANUAL: `faultline check` reads every field of a history, or the manual says that it does not.
 
 Each field of a valid history is damaged in turn, wherever it occurs. A damaged value keeps its type, so that a syntax

@@ -43,17 +43,34 @@ is "the first checker" election "$(head -1 names)"
 while read -r name; do
     gives 0 '^checker:$' help "$name" </dev/null
 done <names
-sed -n '/^## Glossary/,$s/^| \([^|]*\) | .*/\1/p' "$root/scenarios/manual/concepts.md" | sed '1d; s/, /\n/' >names
-has '^final write$' names
+sed -n 's/^| \([^|]*\) | .*/\1/p' "$root/scenarios/manual/reference/glossary.md" | sed 1d >names
+has '^digest$' names
+[ "$(wc -l <names)" -le 20 ] || fail "the glossary has over 20 terms"
+
+test_case "so are the rarer words that the console prints"
+printf '%s\n' audit black-box catalogue checkpoint crash 'crash run' cut denied exercised 'final reads' 'final write' incarnation \
+    'injection point' mutant note operator revision service step swarm tool 'true time' 'unknown outcome' 'unobserved client' \
+    witness world >>names
 while read -r name; do
     "$faultline" help "$name" >out 2>&1 </dev/null || fail "help does not know $name"
-    grep -q '^term:$\|^usage:' out || fail "help does not define $name"
+    # A pipe gets only the path of a page with that name.
+    ! grep -q '\.md$' out || python3 "$root/tests/script/bindings/terminal.py" 80 "$faultline" help "$name" >out </dev/null
+    grep -q '^term:$\|^fault:$\|^usage:' out || fail "help does not define $name"
+    [ "$(grep -c '^term:$' out)" -le 1 ] || fail "$name has two definitions"
 done <names
-gives 0 '^      A run with a crash, or another fault of .--exhaust., at one step' help crash run
+gives 0 '^      A run of .--exhaust. or .fuzz. with a crash' help crash run
 gives 0 '^  exemption$' help exemptions
 gives 0 '^sections of the manual' help term
 lacks '^term:'
 
+test_case "what only fuzzers use is found by its name, but is in no list or completion"
+gives 0 '^  c:turn(' help turn
+gives 0 '^  fault_kinds()' help fault_kinds
+for topic in api lua bash; do
+    gives 0 'await_leader' help $topic
+    lacks 'fault_kinds\|kill_commands\|may_lack_tests\|--fault-table'
+done
+
 test_case "a function's name that is also a page's leaves the path alone on standard output"
-is "the page" "$root/scenarios/manual/client.md" "$(realpath "$("$faultline" help client 2>/dev/null)")"
+is "the page" "$root/scenarios/manual/reference/client.md" "$(realpath "$("$faultline" help client 2>/dev/null)")"
 finish

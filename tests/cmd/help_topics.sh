@@ -15,7 +15,7 @@ test_case "each section that a message names has the page's own words, and no ot
 python3 - "$faultline" "$root" <<'END' >out || fail "a section differs"
 import re, subprocess, sys
 program, root = sys.argv[1:]
-page = open(f"{root}/scenarios/manual/verdicts.md", encoding="utf-8").read()
+page = open(f"{root}/scenarios/manual/reference/verdicts.md", encoding="utf-8").read()
 headings = list(re.finditer(r"^(##+) (.*)", page, re.M))
 topics = ["verdicts#" + re.sub(r"[^a-z0-9 _-]", "", heading[2].lower()).replace(" ", "-") for heading in headings]
 output = subprocess.check_output([sys.executable, f"{root}/tests/script/bindings/terminal.py", "100", "sh", "-ec", 'for topic; do "$0" help "$topic"; done', program, *topics])
@@ -28,7 +28,7 @@ for heading, text in zip(headings, printed):
 END
 
 test_case "the start of a name is enough, and a wrong name lists the sections"
-command_gives 0 '^#* Nothing was checked' on_terminal 'scenarios/manual/verdicts.md#nothing-was'
+command_gives 0 '^#* Nothing was checked' on_terminal 'scenarios/manual/reference/verdicts.md#nothing-was'
 command_gives 2 '^  #nothing-was-checked$' on_terminal 'verdicts#no-such-section'
 
 test_case "a function comes with its options, and without other functions"
@@ -38,7 +38,7 @@ command_gives 0 '^    other_than' on_terminal api 'c:await_leader{}'
 command_gives 0 '^m:restart' on_terminal api m:restart
 lacks '^a:restart'
 command_gives 0 '^m:restart' on_terminal api m:start
-command_gives 2 'help driver-reference#functions' on_terminal api grpc
+command_gives 2 'help driver-functions' on_terminal api grpc
 command_gives 0 '^m:crash' on_terminal api leader:crash
 command_gives 0 '^options of cluster$' on_terminal api cluster
 command_gives 0 '^    members = ' on_terminal api cluster.members
@@ -46,7 +46,7 @@ command_gives 2 'did you mean isolate?' on_terminal api isolat
 
 test_case "a word lists functions, and sections that help can print"
 gives 0 '^  lease:' help lease
-has '^  faultline help [a-z-]*#[a-z-]*lease'
+has '^  faultline help [a-z/-]*#[a-z-]*lease'
 sed -n 's/^  faultline help //p' out >sections
 while read -r section; do gives 0 '^#' help "$section"; done <sections
 gives 0 '^  c:partition' help partitions
@@ -57,8 +57,14 @@ gives 0 'lease' help '"lease* OR (' NEAR
 gives 2 'found xyzzy, expected a command, a page, or a word' help xyzzy
 gives 2 'expected a page' help 'no-such-page#lease'
 
+test_case "a page needs its folder only if another has the same name"
+gives 0 '/manual/start/ci[.]md$' help ci
+gives 0 '/manual/reference/faults[.]md$' help faults
+gives 0 '/manual/start/faults[.]md$' help start/faults
+gives 2 'expected a page' help start/verdicts
+
 test_case "an unknown section gets the list of its page's sections"
-gives 2 '^  #sharing-a-boot$' help 'campaigns#nothing-was-checked'
+gives 2 '^  #registers$' help 'histories#nothing-was-checked'
 
 test_case "a pipe gets a section's text, but a page's path and the whole API"
 gives 0 '^#* Nothing was checked' help verdicts#nothing-was-checked

@@ -168,7 +168,7 @@ gives 1 'expected param' replay last
 lacks 'differs'
 gives 0 '^held' replay last --param passes=true
 write_case 'sleep(2*s) expect(now() > 0)'
-gives 3 'on its own, add --seed 1; see faultline help images#when-a-replay-differs$' replay last
+gives 3 'on its own, add --seed 1; see faultline help campaigns#when-a-replay-differs$' replay last
 has '^not judged: the replay differs'
 has 'case.lua has changed'
 

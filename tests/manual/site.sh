@@ -18,30 +18,32 @@ is "the file" kept "$(cat mine/file)"
 
 test_case "every page of the manual is rendered"
 python3 "$render" site >out 2>&1 || abort "rendering failed"
-for page in "$root"/scenarios/manual/[a-z]*.md; do
-    [ -s "site/scenarios/manual/$(basename "$page" .md).html" ] || fail "$page is missing"
-done
+(cd "$root/scenarios/manual" && find . -name '[a-z]*.md' | sed 's|^\./||; s|\.md$||') >pages
+while read -r name; do
+    [ -s "site/scenarios/manual/$name.html" ] || fail "$name is missing"
+done <pages
 ! grep -rl --include='*.html' '```' site/scenarios/manual >out || fail "a code block was not recognised"
 
 test_case "each page lists the manual's pages, marks itself and leads to the next"
-page=site/scenarios/manual/getting-started.html
+page=site/scenarios/manual/start/first-scenario.html
 sed -n '/<nav/,/<\/nav>/p' "$page" >list
-for source in "$root"/scenarios/manual/[a-z]*.md; do has "href=\"$(basename "$source" .md).html\"" list; done
+while read -r name; do has "href=\"\(\.\./\)\?${name#start/}.html\"" list; done <pages
 has 'aria-current="page">Your first scenario<' list
-has 'rel="next" href="five-failures.html"' "$page"
+has 'rel="next" href="faults.html"' "$page"
 
-test_case "only the eight pages are open, in reading order"
-is "the open pages" 'installation getting-started five-failures scenarios debugging etcd ci experiments' \
+test_case "only the tutorial's pages are open, in reading order"
+is "the open pages" 'install first-scenario faults debugging five-failures ci' \
     "$(sed -n '/<details open/,/<\/details/s/.*href="\([a-z-]*\).html.*/\1/p' list | paste -s -d ' ')"
-has '<details open><summary>Reference' site/scenarios/manual/faults.html
+has '<details open><summary>Reference' site/scenarios/manual/reference/faults.html
 
 test_case "Lua is highlighted, and its calls can still be searched for"
-has 'local new = c:await_leader' site/search/index.js
+has 'local old = c:await_leader' site/search/index.js
 has '<span class="k[a-z]*">function</span>' "$page"
 
-test_case "a block that is a file shows its name"
-has '<code><span class="c1">-- survives.lua</span>$' "$page"
-has '<p class="file">m1.log</p>' site/scenarios/manual/production.html
+test_case "a block that is a file shows its name once"
+has '<p class="file">slip.lua</p>' site/scenarios/manual/reference/verdicts.html
+has '<code><span class="c1">-- prod.lua</span>$' site/scenarios/manual/reference/etcd.html
+lacks '<p class="file">prod.lua' site/scenarios/manual/reference/etcd.html
 
 test_case "links resolve, and nothing remote is loaded"
 python3 - site >out <<'END' || fail "the site has wrong references"
@@ -75,19 +77,19 @@ if chromium --version >/dev/null 2>&1; then
             --dump-dom "file://$work/site/scenarios/manual/index.html?q=$1" 2>out |
             grep -o '<h3><a href="[^"]*' | head -n "$2" | cut -d '"' -f 2
     }
-    is "the first result" ../../scenarios/manual/verdicts.html#no-quorum-was-alive-after-healing \
-        "$(best quorum+alive+healing 1)"
+    is "the first result" ../../scenarios/manual/reference/verdicts.html#a-fault-outlasted-the-healing \
+        "$(best fault+outlasted+healing 1)"
     best partition 3 >results
-    has 'manual/faults.html' results
+    has 'manual/reference/faults.html' results
     best failed+bootstrap 3 >results
-    has 'manual/five-failures.html' results
+    has 'manual/start/five-failures.html' results
     best exit+code 3 >results
-    has 'manual/\(debugging\|verdicts\).html' results
+    has 'manual/reference/\(exits\|verdicts\).html' results
 
     test_case "a question finds a section that lacks some of its words, and punctuation is no syntax"
     best 'what+is+the+maximum+number+of+nodes,+xyzzy%3F' 4 >results
-    has 'manual/limitations.html#size-limits' results
+    has 'manual/reference/limits.html#size-limits' results
     best 'c:cut%5E+~asymmetric' 4 >results
-    has 'manual/faults.html#asymmetric' results
+    has 'manual/reference/faults.html#asymmetric' results
 fi
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # test (slow): PROGRAM
 # What editors and readers are told of the language is true: scenarios/faultline.d.lua is
-# what `faultline help lua` writes, with a type for everything; scenarios/manual/reference.md
-# is `faultline help reference`, and every error code is in the manual; every option that a table takes is in `faultline help
+# what `faultline help lua` writes, with a type for everything; every
+# error code is in the manual; every option that a table takes is in `faultline help
 # api`, and in a deep test the scenarios pass luacheck. REWRITE=1 writes the
 # definitions anew.
 set -eu
@@ -21,25 +21,10 @@ elif ! diff "$root/scenarios/faultline.d.lua" "$work/faultline.d.lua"; then
     failed=1
 fi
 
-# The reference stands between two comments of the page.
-page=$root/scenarios/manual/reference.md
-first=$(grep -n '^<!-- `faultline help reference`' "$page" | cut -d: -f1)
-last=$(grep -n '^<!-- the end of it -->' "$page" | cut -d: -f1)
-{
-    head -n "$first" "$page"
-    "$program" help reference
-    tail -n "+$last" "$page"
-} >"$work/page"
-if [ "${REWRITE:-}" = 1 ]; then
-    cp "$work/page" "$page"
-elif ! diff "$page" "$work/page"; then
-    echo "scenarios/manual/reference.md is not what faultline help reference writes: REWRITE=1 sh tests/script/editor.sh PROGRAM"
-    failed=1
-fi
 # A client retries a request that was "not sent", so no scenario sees that code.
 sed -n 's/^STATUS([A-Z_]*, "\(.*\)")$/\1/p' "$root/core/base/status.def" | while read -r code; do
-    [ "$code" = ok ] || [ "$code" = "not sent" ] || grep -qF "\`$code\`" "$root/scenarios/manual/client.md" ||
-        echo "scenarios/manual/client.md: error code $code has no row"
+    [ "$code" = ok ] || [ "$code" = "not sent" ] || grep -qF "\`$code\`" "$root/scenarios/manual/reference/client.md" ||
+        echo "scenarios/manual/reference/client.md: error code $code has no row"
 done >"$work/codes"
 [ ! -s "$work/codes" ] || { cat "$work/codes"; failed=1; }
 

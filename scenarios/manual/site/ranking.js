@@ -9,8 +9,8 @@ const PHRASE_FACTOR = 1.5;
 // A long section has many words by chance, so the query's words count more if they stand within this many others.
 const NEAR_WORDS = 10;
 const OUTSIDE_MANUAL_FACTOR = 0.5;
-// These pages name nearly every subject, but explain none.
-const OVERVIEWS = /\/(changelog|upgrading|index)\.html/;
+// These pages name many subjects, but are not what a user looks for.
+const OVERVIEWS = /\/(changelog|index)\.html|\/internals\//;
 
 // A name such as `await_leader` counts as itself and as its parts.
 function wordsOf(text) {

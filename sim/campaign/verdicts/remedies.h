@@ -1,5 +1,5 @@
 /* What a user can do about a run that is not judged; reasons.def and conclusion.c have the remedies of scenarios and
- * campaigns. Each has a section in scenarios/manual/verdicts.md. */
+ * campaigns. Each has a section in scenarios/manual/reference/verdicts.md. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_VERDICTS_REMEDIES_H
 #define SIM_CAMPAIGN_VERDICTS_REMEDIES_H

@@ -1,5 +1,14 @@
 /* Allowances for clients whose traffic the checkers cannot see. Each covers only what its client could
- * have changed, lasts for the rest of the run because a write may still be in flight, and is reported. */
+ * have changed, lasts for the rest of the run because a write may still be in flight, and is reported.
+ *
+ *     the client                                                          may have changed
+ *     calls etcd's lock or election service without a lease               the keys under that name
+ *     sends a request that is compressed, or has unknown fields           whatever such a request can
+ *     uses unreadable TLS, an unknown method, UDP or a Unix socket        everything
+ *     sends a driver's member anything but a scenario's GET or HEAD       everything
+ *     changes a member's files, except with a tool that keeps the data    everything
+ *
+ * Everything is any key and member, and each lease that existed meanwhile. An application's `keys` narrows that. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/state.h"
 

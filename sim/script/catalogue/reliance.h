@@ -1,4 +1,12 @@
-/* The keys, leases and programs on which a scenario's failure depends. */
+/* The keys, leases and programs on which a scenario's failure depends. A known finding excuses the failure only if it has
+ * damaged all of them. Suppose that a known bug has deleted the key a:
+ *
+ *     expect(a == "1" and b == "1")    excused, because the false part is about a
+ *     expect(a == b)                   reported, because b may be wrong too
+ *
+ * A lock, a load or a tool depends on the keys that it has used, and an application's output on all that its machine has
+ * used. A value that has passed through elapsed time, a metric, a caught error or __index cannot be traced, so its failure
+ * is reported as new. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_CATALOGUE_RELIANCE_H
 #define SIM_SCRIPT_CATALOGUE_RELIANCE_H

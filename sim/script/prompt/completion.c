@@ -5,6 +5,7 @@
 #include "sim/base/affixes.h"
 #include "sim/script/object.h"
 #include "sim/script/prompt/scope.h"
+#include "sim/script/reference.h"
 #include "sim/script/run/run.h"
 
 #include <ctype.h>
@@ -18,12 +19,13 @@ struct receiver {
     void *context;
 };
 
-/* Pops the table. */
-static void add_keys(lua_State *lua, struct receiver receiver)
+/* Pops the table. `of` is its class, "" for the globals, or NULL if it is the user's own. */
+static void add_keys(lua_State *lua, const char *of, struct receiver receiver)
 {
     for (lua_pushnil(lua); lua_next(lua, -2) != 0; lua_pop(lua, 1)) {
-        if (lua_type(lua, -2) == LUA_TSTRING && strcmp(lua_tostring(lua, -2), SCRIPT_PROMPT_NAME) != 0) {
-            receiver.add(receiver.context, lua_tostring(lua, -2));
+        const char *key = lua_type(lua, -2) == LUA_TSTRING ? lua_tostring(lua, -2) : NULL;
+        if (key && strcmp(key, SCRIPT_PROMPT_NAME) != 0 && !(of && script_reference_is_internal(of, key))) {
+            receiver.add(receiver.context, key);
         }
     }
     lua_pop(lua, 1);
@@ -33,7 +35,7 @@ static void add_members(lua_State *lua, const struct script_class *class, char s
                         struct receiver receiver)
 {
     if (separator == ':' && lua_rawgetp(lua, LUA_REGISTRYINDEX, class) == LUA_TTABLE) {
-        add_keys(lua, receiver);
+        add_keys(lua, class->name, receiver);
     }
     for (size_t slot = 0; separator == '.' && slot < class->field_count; slot++) {
         receiver.add(receiver.context, class->fields[slot]);
@@ -57,7 +59,7 @@ static void add_of_object(lua_State *lua, const char *object, char separator, st
     script_scope_push(lua, object);
     int value = lua_gettop(lua);
     if (lua_istable(lua, value)) {
-        add_keys(lua, receiver);
+        add_keys(lua, NULL, receiver);
         return;
     }
 
@@ -125,7 +127,8 @@ static bool add_options(const char *function, struct receiver receiver)
     const struct script_api_line *options = script_api_options(&count);
     for (const struct script_api_line *option = options; option < options + count; option++) {
         const char *method = sim_after_prefix(option->of, "member_");
-        if (strcmp(option->of, function) == 0 || (method && strcmp(method, function) == 0)) {
+        bool is_of_function = strcmp(option->of, function) == 0 || (method && strcmp(method, function) == 0);
+        if (is_of_function && !script_reference_is_internal(option->of, option->name)) {
             receiver.add(receiver.context, option->name);
             has_any = true;
         }
@@ -151,9 +154,9 @@ void script_prompt_complete(const struct script_run *run, const char *before, bo
         add_of_object(lua, name, before[length - 1], receiver);
     } else if (!(find_callee(before, name) && add_options(name, receiver)) && has_begun_name) {
         script_scope_push_names(lua);
-        add_keys(lua, receiver);
+        add_keys(lua, NULL, receiver);
         lua_pushglobaltable(lua);
-        add_keys(lua, receiver);
+        add_keys(lua, "", receiver);
     }
     lua_settop(lua, top);
 }

@@ -1,4 +1,4 @@
-/* Drivers written in Lua. scenarios/manual/driver-reference.md is the contract, and ../README.md the design. */
+/* Drivers written in Lua. scenarios/manual/reference/driver-functions.md is the contract, and ../README.md the design. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVERS_DRIVERS_LUA_DRIVER_H
 #define SIM_SERVERS_DRIVERS_LUA_DRIVER_H

@@ -37,7 +37,7 @@ struct etcd_line {
 };
 
 void etcd_line_parse(const char *line, struct etcd_line *out);
-/* A sim_log_parser, for the catalogue of known bugs. scenarios/manual/driver-reference.md lists the fields. */
+/* A sim_log_parser, for the catalogue of known bugs. README.md lists the fields. */
 void etcd_line_fields(const char *line, const struct sim_log_fields *fields);
 /* The class of the text of an ETCD_LINE_FATAL. */
 enum member_end etcd_fatal_class(const char *text);

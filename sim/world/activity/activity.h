@@ -1,7 +1,7 @@
 /* What clients saw during a run, over time: the data behind the activity plot.
  *
  * Every run accumulates it, since a failure is known only at the end. It therefore has a fixed bound on memory,
- * emits no event and draws no random number. scenarios/manual/formats.md describes the encoded form. */
+ * emits no event and draws no random number. scenarios/manual/reference/formats.md describes the encoded form. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_ACTIVITY_ACTIVITY_H
 #define SIM_WORLD_ACTIVITY_ACTIVITY_H

@@ -1,5 +1,5 @@
 /* The limits of mild faults. Within them, a correct system serves as usual, and only the checkers of timing notice.
- * scenarios/manual/faults.md lists these limits. */
+ * scenarios/manual/reference/faults.md lists these limits. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/degrees.h"
 

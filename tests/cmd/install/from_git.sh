@@ -22,7 +22,7 @@ git -C origin -c user.name=Test -c user.email=test@example.org -c gc.auto=0 -c m
 test_case "the manual's project compiles against the fetched headers"
 mkdir project
 # shellcheck disable=SC2016 # These are code fences.
-sed -n '/^```cmake/,/^```$/p' "$root/scenarios/manual/projects.md" |
+sed -n '/^```cmake/,/^```$/p' "$root/scenarios/manual/reference/platforms.md" |
     sed "/^\`\`\`/d; s|https://example.org/faultline.git|file://$work/origin|" >project/CMakeLists.txt
 grep -q "GIT_REPOSITORY file://" project/CMakeLists.txt || abort "the manual's URL was not replaced"
 cp "$root/tests/cmd/install/library/one.c" project/main.c

@@ -14,12 +14,12 @@ while read -r link; do
 done <links
 
 [ -x usr/share/faultline/scenarios/servers/ovsdb/start.sh ] || fail "a script of a driver is not executable"
-cd usr/share/faultline/scenarios/manual
-grep -oh '](\([^)#]*\.md\)' ./*.md | cut -c 3- | sort -u >"$work/links"
+grep -ro --include='*.md' '](\([^)#]*\.md\)' usr/share/faultline/scenarios/manual | sed 's|[^/]*\.md:](||' | sort -u >links
+has '/reference/' links
 while read -r link; do
+    case $link in *http*) continue ;; esac
     [ -e "$link" ] || fail "the manual's link to $link is dead"
-done <"$work/links"
-cd "$work"
+done <links
 
 cd usr/include/faultline
 find . -name '*.h' | sort >"$work/headers"

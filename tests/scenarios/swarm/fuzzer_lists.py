@@ -1,20 +1,10 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""fuzzer_lists.py PROGRAM ROOT: the tables of the fuzzer reference are those of scenarios/swarm. REWRITE=1 updates them.
-
-A comment `<!-- generated: NAME -->` precedes each table. Its rows and cells come from fuzzer_lists.lua, except for the
-second column: that description is written on the page, and a row without one fails.
-"""
-import difflib
-import os
+"""Reads the tables of scenarios/swarm with fuzzer_lists.lua, for tests/manual/generate.py."""
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
-
-TABLE = re.compile(r"^<!-- generated: ([a-z ]+) -->\n\n(\|.*\n\|.*\n)((?:\|.*\n)*)", re.MULTILINE)
 
 
 def read_tables(program: str, root: Path) -> dict[str, dict[str, list[str]]]:
@@ -32,35 +22,3 @@ def read_tables(program: str, root: Path) -> dict[str, dict[str, list[str]]]:
         table, name, *cells = line.split("|")
         tables.setdefault(table, {})[name] = cells
     return tables
-
-
-def main() -> int:
-    root = Path(sys.argv[2])
-    tables, errors = read_tables(sys.argv[1], root), []
-
-    def generate(found: re.Match[str]) -> str:
-        descriptions = dict(re.findall(r"^\| `([^`]+)` \| ([^|]+) \|", found[3], re.MULTILINE))
-        text = found.string[found.start():found.start(3)]
-        for name, cells in sorted(tables.pop(found[1]).items()):
-            if name not in descriptions:
-                errors.append(f"describe {name} in the table '{found[1]}'")
-            text += " | ".join([f"| `{name}`", descriptions.get(name, ""), *cells]).replace("  ", " ") + " |\n"
-        return text
-
-    path = root / "scenarios/manual/fuzzer-reference.md"
-    page = path.read_text(encoding="utf-8")
-    generated = TABLE.sub(generate, page)
-    errors += [f"the page lacks the table '{name}'" for name in tables]
-
-    if os.environ.get("REWRITE") == "1":
-        path.write_text(generated, encoding="utf-8")
-    elif generated != page:
-        sys.stdout.writelines(difflib.unified_diff(page.splitlines(True), generated.splitlines(True), "page", "source"))
-        errors.append(f"{path.name} differs from scenarios/swarm; use REWRITE=1")
-    for error in errors:
-        print(f"FAIL: {error}")
-    return 1 if errors else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -1,4 +1,4 @@
--- c:turn on the model of a cluster, by scenarios/manual/fuzzing.md.
+-- c:turn on the model of a cluster, by scenarios/manual/reference/fuzzer-parameters.md.
 -- test: sh ROOT/tests/harness/lua_laws/run.sh PROGRAM sim/script/audit FILE
 local law, new_cluster = require "law", require "cluster"
 local is, has, BOTH = law.is, law.has, law.BOTH

@@ -2,10 +2,9 @@
 """options.py PROGRAM TARGET ARGUMENT…: a target does with each option what option_support.def says.
 
 Each option is set in a plain experiment, and in one that intends to have it ignored. An ignored option must also leave the run unchanged.
-The target "builtin" checks that the table is complete, and that the manual has it; REWRITE=1 updates the manual.
+The target "builtin" checks that the table is complete.
 """
 import json
-import os
 import re
 import subprocess
 import sys
@@ -14,9 +13,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 TARGETS = ["builtin", "core", "etcd", "driver", "programs", "deployment", "native"]
 UNDERLYING = {"deployment": "etcd", "native": "programs"}
-WORDS = {"TAKES": "yes", "PASSES": "passed", "IF_READ": "passed", "ALWAYS": "always", "IGNORES": "ignored",
-         "UNJUDGED": "not judged",
-         "REFUSES": "refused", "NEEDS": "yes or refused", "IF_ABLE": "yes or ignored", "SAME": ""}
 
 VALUES = dict(item.split("=") for item in """
     members=2 learners=1 heartbeat=50*ms election=2*s tick=10*ms election_spread=3*s candidate_timeout=3*s backoff=2
@@ -69,22 +65,6 @@ def check_completeness(table):
     assert names | {"cpu", "data"} == set(table), names ^ set(table)
 
 
-def check_manual(table):
-    groups = {}
-    for name, row in table.items():
-        groups.setdefault(" | ".join(WORDS[cell] for cell in row.values()), []).append(f"`{name}`")
-    head = "| Options | Built-in core | External core | etcd | Driver | Only programs | Deployment | Native |\n"
-    lines = [f"| {', '.join(names)} | {cells} |\n" for cells, names in groups.items()]
-    wanted = head + "|---" * 8 + "|\n" + "".join(lines)
-
-    page = ROOT / "scenarios/manual/experiment-reference.md"
-    found = re.search(re.escape(head) + r"(\|.*\n)*", page.read_text())[0]
-    if os.environ.get("REWRITE"):
-        page.write_text(page.read_text().replace(found, wanted))
-    else:
-        assert found == wanted, "the manual's table is out of date; run this test with REWRITE=1"
-
-
 def options_text(name, target):
     tables = {"cluster": ["members = 1"] if target == "etcd" and name != "members" else []}
     if name.startswith("auth_") and target == "etcd":
@@ -126,7 +106,6 @@ def main(program, target, *arguments):
     table = read_table()
     if target == "builtin":
         check_completeness(table)
-        check_manual(table)
 
     if target in ("etcd", "deployment", "native"):
         del table["quorums"]  # A declaration that etcd cannot follow is an error; tests/check/quorums has that case.

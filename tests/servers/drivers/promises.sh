@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # test (slow): PROGRAM CC
-# promises.sh PROGRAM COMPILER: each rule that scenarios/manual/checkers.md promises for a server with a driver has a flaw
+# promises.sh PROGRAM COMPILER: each rule that scenarios/manual/reference/checkers.md promises for a server with a driver has a flaw
 # that trips it through a driver, in a scenario without assertions. The same scenario holds without the flaw.
 set -eu
 root=$(cd "$(dirname "$0")/../../.." && pwd)
@@ -83,7 +83,7 @@ test_case "each checker that the page promises for servers has a flaw here, or w
 printf '%s\n' survival assertion expect >>tripped # Above, in server/exits, and in every failing test.
 echo persisted >>tripped                          # findings/runs/servers.sh
 # shellcheck disable=SC2016 # The backticks are the page's.
-sed -n 's/^- \*\*`\([a-z-]*\)`\*\* (\([^)]*\(servers\|driver\).*\)/\1/p' "$root/scenarios/manual/checkers.md" | sort -u >promised
+sed -n 's/^| `\([a-z-]*\)` |.*| [^|]*\(servers\|driver\)[^|]*|$/\1/p' "$root/scenarios/manual/reference/checkers.md" | sort -u >promised
 has lease promised
 is "checkers without a flaw" "" "$(sort -u tripped | comm -13 - promised)"
 finish

@@ -9,7 +9,7 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 . "$root/tests/helpers.sh"
 
 # This part always runs, so that an edit of the manual cannot break a deep run unnoticed.
-cat "$root/scenarios/manual/limitations.md" "$root/scenarios/manual/system-calls.md" | tr '\n' ' ' | tr -s ' ' >manual
+cat "$root/scenarios/manual/reference/limits.md" "$root/scenarios/manual/reference/system-calls.md" | tr '\n' ' ' | tr -s ' ' >manual
 sed -n 's/^[^ #]*  *limit  *//p' "$root/tests/servers/linux/cpython/failures.txt" | while read -r words; do
     grep -qF "$words" manual || fail "failures.txt cites \"$words\", which the manual does not say"
 done

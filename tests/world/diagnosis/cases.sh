@@ -81,7 +81,7 @@ if [ -z "$target" ] || "$etcd" --version | grep -q 'Version: 3\.4\.'; then
     gives 1 'm3 is not connected to m1$' run replace.lua --seed 1 "$@"
     has 'm3 lost power at line 5$'
 fi
-has '^| An addition after a voter has lost power |' "$tests/../../../scenarios/manual/limitations.md"
+has '^| An addition after a voter has lost power |' "$tests/../../../scenarios/manual/reference/limits.md"
 
 test_case "a renewal without a leader times out on both targets"
 gives 0 '1 held' run renewal.lua --seed 1 "$@"

@@ -2,7 +2,7 @@
  *
  * A key is read, or ignored with a note, or refused because the run would test another deployment than the user's.
  * Where that depends on its value, it counts as read here.
- * scenarios/manual/compose-reference.md summarises it for users. */
+ * scenarios/manual/reference/containers.md summarises it for users. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/deployment/compose/inside.h"
 

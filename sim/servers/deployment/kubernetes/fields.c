@@ -7,7 +7,7 @@
  *
  * A row lists NAME:TYPE, or just NAME for text. A type is another section, [TYPE] for a list, {TYPE} for a map, words with
  * | between them, or one of: count, flag, quantity, either (a count or text), any.
- * scenarios/manual/kubernetes-reference.md summarises it for users. */
+ * scenarios/manual/reference/containers.md summarises it for users. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/deployment/kubernetes/inside.h"
 

@@ -4,7 +4,7 @@
  * keys of their own. Arguments override those keys, and keys override the defaults.
  *
  * These files also hold tokens and private keys. So only the places in the table are read, and no error quotes a value.
- * scenarios/manual/etcd-reference.md names the source of each row. */
+ * README.md names the source of each row. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "sim/servers/etcd/config/distribution.h"

@@ -1,4 +1,4 @@
-/* Writes events for a process core and parses its replies (scenarios/manual/adapter-reference.md). */
+/* Writes events for a process core and parses its replies (scenarios/manual/reference/adapters.md). */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_GUEST_PROCESS_EVENT_H
 #define SIM_WORLD_GUEST_PROCESS_EVENT_H

@@ -1,5 +1,5 @@
 /* Presents a process that exchanges JSON lines as a struct fl_core, with one process per incarnation. The
- * protocol is in scenarios/manual/adapter-reference.md. */
+ * protocol is in scenarios/manual/reference/adapters.md. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_WORLD_GUEST_PROCESS_LOCKSTEP_H
 #define SIM_WORLD_GUEST_PROCESS_LOCKSTEP_H

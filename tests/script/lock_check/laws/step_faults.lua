@@ -1,4 +1,4 @@
--- The five parts of an attempt (scenarios/manual/application-reference.md), as the model's machines have seen them.
+-- The five parts of an attempt (scenarios/manual/reference/applications.md), as the model's machines have seen them.
 -- test: sh ROOT/tests/harness/lua_laws/run.sh PROGRAM sim/script/lock_check FILE
 local law, new_world, program = require "law", require "host", require "lock_program"
 local is, has, that, BOTH = law.is, law.has, law.that, law.BOTH
