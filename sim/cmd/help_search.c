@@ -142,9 +142,9 @@ static size_t add_section(sqlite3 *index, const char *name, const struct cmd_pag
     }
     char *body = campaign_text_close(&stream);
 
-    /* The API has its own entries, and the other pages are not what a user looks for. */
+    /* These pages name nearly every subject, but explain none to a user. */
     struct entry entry = {.title = title, .body = body, .label = label, .kind = ENTRY_SECTION, .weight = 1};
-    if (strcmp(name, "reference/lua") == 0 || strcmp(name, "changelog") == 0 ||
+    if (strcmp(name, "reference/commands") == 0 || strcmp(name, "changelog") == 0 ||
         sim_starts_with(name, "internals/")) {
         entry.weight = overview_weight;
     }

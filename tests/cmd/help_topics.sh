@@ -52,10 +52,23 @@ while read -r section; do gives 0 '^#' help "$section"; done <sections
 gives 0 '^  c:partition' help partitions
 gives 0 '^  c:isolate' help isol
 gives 0 '^  m:crash' help kill
-gives 0 'help five-failures#set-up-your-editor$' help editor completion
+gives 0 'help reference/lua#set-up-your-editor$' help editor completion
 gives 0 'lease' help '"lease* OR (' NEAR
 gives 2 'found xyzzy, expected a command, a page, or a word' help xyzzy
 gives 2 'expected a page' help 'no-such-page#lease'
+
+test_case "the words of a common task lead to its section"
+while IFS='|' read -r task section; do
+    # shellcheck disable=SC2086 # A task has several words.
+    gives 0 "help $section" help $task </dev/null
+done <<'END'
+send a request to one specific node|reference/lua#what-most
+count the messages that were sent|reference/lua#what-most
+kill, pause or restart a node|reference/faults#crashes
+lose a whole data center|reference/faults#latency
+force a follower to receive a snapshot|reference/options#options-of-a-scenario
+export raw data as CSV|reference/experiments#output
+END
 
 test_case "a page needs its folder only if another has the same name"
 gives 0 '/manual/start/ci[.]md$' help ci

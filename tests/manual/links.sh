@@ -6,8 +6,8 @@
 #  - A cited page exists, relative to the citing file or to the root.
 #  - A section number or quoted title after it is one of its headings; a claim (S13) is a table row.
 #  - Only the Raft paper and thesis are cited by section alone.
-#  - In pages, relative links and anchors resolve, and paths and C files in backquotes exist. An anchor is a
-#    heading, or an <a id> at the start of a table row.
+#  - In pages, relative links and anchors resolve, and paths and C files in backquotes exist, unless the page saves a
+#    block there. An anchor is a heading, or an <a id> at the start of a table row.
 set -eu
 cd "$1"
 
@@ -144,7 +144,7 @@ function check_code(line, number, name) {
         line = substr(line, RSTART + RLENGTH)
         if (name ~ /^(core|sim|reports|scenarios|tests)\//) {
             seen++
-            if (!(clean(name) in files)) {
+            if (!(clean(name) in files) && !((FILENAME, name) in saved)) {
                 wrong(number, name, "a path that exists")
             }
         } else if (name ~ /^[^A-Z]*\.(c|h|def|cpp)$/) {
@@ -183,6 +183,9 @@ pass == "headings" {
     }
     if (/^```/) {
         is_code = !is_code
+        if (match($0, / file=[^ ]+/)) {
+            saved[FILENAME, substr($0, RSTART + 6, RLENGTH - 6)] = 1
+        }
     } else if (!is_code && /^#+ /) {
         title = $0
         sub(/^#+ /, "", title)
