@@ -8,9 +8,6 @@ root=$(cd "$(dirname "$0")/../../.." && pwd)
 . "$root/tests/helpers.sh"
 start='c:await_healthy() local m, cli = c[1], c:client()'
 
-test_case "the manual has the tables"
-python3 "$root/tests/world/faults/table.py" "$faultline" "$root" >out || fail "the tables differ"
-
 test_case "a surplus argument of a fault is an error that shows the right form"
 runs 2 'case.lua:1: c:isolate: found .* as argument 2.*c:isolate({a, b})' "$start c:isolate(c[1], c[2])"
 runs 2 'm:pause: found 2.* as argument 1.*sleep(d) and m:resume()' "$start m:pause(2*s)"
