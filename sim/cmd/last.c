@@ -27,6 +27,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define FAILURE_PART "last/"
+#define OPTIONS_PART "failed-options/"
+
 enum { HASH_TEXT_BYTES = 18 };
 
 static const char format[] = "faultline last 1";
@@ -39,11 +42,6 @@ static bool find_in_part(const char *part, const char *folder, char path[SERVER_
     char name[32];
     (void)snprintf(name, sizeof name, "%016" PRIx64, base_hash_bytes(0, base_bytes_of(folder)));
     return server_cache_path(part, name, path);
-}
-
-static bool find_record(const char *folder, char path[SERVER_PATH_MAX])
-{
-    return find_in_part("last/", folder, path);
 }
 
 bool cmd_last_path(const char *part, char path[SERVER_PATH_MAX])
@@ -115,7 +113,7 @@ static void add_files(struct server_arguments *pairs, const struct script_file *
     }
 }
 
-static bool store(const char *folder, const struct server_arguments *pairs)
+static bool store(const char *part, const char *folder, const struct server_arguments *pairs)
 {
     char path[SERVER_PATH_MAX];
     struct base_buffer bytes = {.allocator = &sim_memory};
@@ -127,7 +125,8 @@ static bool store(const char *folder, const struct server_arguments *pairs)
         } while (*text++ != '\0');
     }
 
-    bool is_stored = find_record(folder, path) && server_cache_write(path, base_buffer_view(&bytes), 0600);
+    bool is_stored =
+        find_in_part(part, folder, path) && server_cache_write(path, base_buffer_view(&bytes), 0600);
     base_buffer_release(&bytes);
     return is_stored;
 }
@@ -145,13 +144,13 @@ bool cmd_last_remember(const struct cmd_failure *failure)
     add_files(&pairs, failure->tally->file, &steps.items[0].command);
     campaign_steps_release(&steps);
 
-    bool is_stored = store(folder, &pairs);
+    bool is_stored = store(FAILURE_PART, folder, &pairs);
     while (failure->top_folder && strlen(folder) > strlen(failure->top_folder) &&
            strrchr(folder, '/') != folder) {
         *strrchr(folder, '/') = '\0';
-        (void)store(folder, &pairs);
+        (void)store(FAILURE_PART, folder, &pairs);
     }
-    server_cache_prune("last/", CMD_LAST_FOLDERS_MAX);
+    server_cache_prune(FAILURE_PART, CMD_LAST_FOLDERS_MAX);
     server_arguments_release(&pairs);
     return is_stored;
 }
@@ -178,7 +177,7 @@ static struct cmd_failure choose(const struct campaign *campaign, size_t tally_c
 static void forget(void)
 {
     char path[SERVER_PATH_MAX];
-    if (cmd_last_path("last/", path)) {
+    if (cmd_last_path(FAILURE_PART, path)) {
         (void)unlink(path);
     }
 }
@@ -232,11 +231,11 @@ const struct campaign_failure *cmd_last_remember_scenario(const struct campaign 
 /* --- loading --- */
 
 /* Returns false if there is no whole record of this folder. */
-static bool load(const char *folder, struct server_arguments *pairs)
+static bool load(const char *part, const char *folder, struct server_arguments *pairs)
 {
     char path[SERVER_PATH_MAX];
     size_t size = 0;
-    char *text = find_record(folder, path) ? (char *)cmd_file_read(path, format, &size) : NULL;
+    char *text = find_in_part(part, folder, path) ? (char *)cmd_file_read(path, format, &size) : NULL;
     bool is_terminated = text && size > 0 && text[size - 1] == '\0';
     for (size_t at = 0; is_terminated && at < size; at += strlen(text + at) + 1) {
         server_arguments_add(pairs, "%s", text + at);
@@ -291,7 +290,7 @@ static bool load_command(struct campaign_command *stored)
 {
     char folder[SERVER_PATH_MAX];
     struct server_arguments pairs = {0};
-    bool is_good = getcwd(folder, sizeof folder) && load(folder, &pairs);
+    bool is_good = getcwd(folder, sizeof folder) && load(FAILURE_PART, folder, &pairs);
     if (!is_good) {
         fprintf(stderr,
                 "faultline %s: last: found no failure for this folder; go to the one in which a command has "
@@ -311,7 +310,7 @@ bool cmd_last_has_file(const char *path)
     char folder[SERVER_PATH_MAX];
     char hash[HASH_TEXT_BYTES];
     struct server_arguments pairs = {0};
-    bool is_loaded = getcwd(folder, sizeof folder) && load(folder, &pairs);
+    bool is_loaded = getcwd(folder, sizeof folder) && load(FAILURE_PART, folder, &pairs);
     hash_text(path, hash);
 
     bool is_found = false;
@@ -391,4 +390,30 @@ bool cmd_last_adopt(const struct cmd_failure *failure)
         return !is_varied;
     }
     return failure->failure->kind != CAMPAIGN_SHOWN && cmd_last_remember(failure);
+}
+
+/* --- the options of `--retry last` --- */
+
+void cmd_last_store_options(const struct campaign_command *options)
+{
+    char folder[SERVER_PATH_MAX];
+    struct server_arguments pairs = {0};
+    add_command(&pairs, options);
+    if (getcwd(folder, sizeof folder) && store(OPTIONS_PART, folder, &pairs)) {
+        server_cache_prune(OPTIONS_PART, CMD_LAST_FOLDERS_MAX);
+    }
+    server_arguments_release(&pairs);
+}
+
+bool cmd_last_load_options(struct campaign_command *options)
+{
+    char folder[SERVER_PATH_MAX];
+    struct server_arguments pairs = {0};
+    bool has_record = getcwd(folder, sizeof folder) && load(OPTIONS_PART, folder, &pairs);
+    bool is_good = true;
+    for (uint32_t i = 2; has_record && is_good && i < pairs.count; i += 2) {
+        is_good = add_stored(options, pairs.items[i], pairs.items[i + 1]);
+    }
+    server_arguments_release(&pairs);
+    return is_good;
 }

@@ -41,4 +41,9 @@ bool cmd_last_is_used(void);
  * stands for it, which it does not if further options have changed the run. */
 bool cmd_last_adopt(const struct cmd_failure *failure);
 
+/* The options under which the runs of `--retry last` have failed. Loading adds them to the command, and returns false
+ * after printing an error. */
+void cmd_last_store_options(const struct campaign_command *options);
+bool cmd_last_load_options(struct campaign_command *options);
+
 #endif

@@ -7,6 +7,7 @@
 #include "reports/stored_gates.h"
 #include "reports/write_error.h"
 #include "sim/base/memory.h"
+#include "sim/campaign/evidence.h"
 #include "sim/campaign/night/renewal.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/last.h"
@@ -92,10 +93,10 @@ static bool is_last(const struct campaign_word *word)
     return campaign_word_is(word, OPTION_RETRY) && strcmp(word->value, "last") == 0;
 }
 
-bool cmd_night_retries_last(const struct cmd_night *night)
+bool cmd_night_retries_last(const struct campaign_command *command)
 {
-    for (size_t slot = 0; slot < night->options.count; slot++) {
-        if (is_last(&night->options.words[slot])) {
+    for (size_t slot = 0; slot < command->count; slot++) {
+        if (is_last(&command->words[slot])) {
             return true;
         }
     }
@@ -134,19 +135,120 @@ void cmd_night_add_last_files(struct cmd_night *night, struct cmd_line *line)
     }
 }
 
+bool cmd_night_add_last_options(struct campaign_command *command)
+{
+    bool is_retry = strcmp(command->name, "run") == 0 && cmd_night_retries_last(command) &&
+                    !campaign_command_has(command, OPTION_RESUME);
+    if (!is_retry) {
+        return true;
+    }
+
+    struct campaign_remembered_list failures = {0};
+    struct campaign_command stored = {.name = command->name};
+    read_last(&failures);
+    bool is_good = failures.count == 0 || cmd_last_load_options(&stored);
+    cmd_merge_commands(&stored, command);
+    campaign_command_release(command);
+    *command = stored;
+    campaign_remembered_release(&failures);
+    return is_good;
+}
+
+static bool has_word(const struct campaign_command *command, const struct campaign_word *word)
+{
+    for (const struct campaign_word *own = command->words; own < command->words + command->count; own++) {
+        if (own->option == word->option && (!word->option->takes || strcmp(own->value, word->value) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_all_words(const struct campaign_command *command, const struct campaign_command *part)
+{
+    for (size_t slot = 0; slot < part->count; slot++) {
+        if (!has_word(command, &part->words[slot])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A retry would refuse a parameter that none of its scenarios reads. */
+static bool is_needed(const char *param, const struct campaign_remembered_list *failures,
+                      const struct campaign *campaign)
+{
+    for (size_t slot = 0; slot < campaign->tally_count; slot++) {
+        const struct campaign_tally *tally = &campaign->tallies[slot];
+        bool is_read = campaign_count_of(tally, 1, CHECK_EVIDENCE_USED_PARAM, param, NULL) > 0;
+        for (size_t i = 0; is_read && i < failures->count; i++) {
+            if (campaign_remembered_find(&failures->items[i], &tally->scenario, 1) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Adds the campaign's options that bear on these failures. */
+static void add_options(struct campaign_command *options, const struct campaign_remembered_list *failures,
+                        const struct campaign *campaign)
+{
+    const struct campaign_plan_options *plan = &campaign->options->plan;
+    struct campaign_command given = {.name = options->name};
+    campaign_command_add_target(&given, plan);
+    size_t first_param = given.count;
+    campaign_command_add_params(&given, plan);
+
+    for (size_t slot = 0; slot < given.count; slot++) {
+        const struct campaign_word *word = &given.words[slot];
+        bool applies =
+            slot < first_param || is_needed(plan->params[slot - first_param].name, failures, campaign);
+        if (applies && !has_word(options, word)) {
+            campaign_command_add_word(options, word->option, word->value);
+        }
+    }
+    campaign_command_release(&given);
+}
+
+/* A pass on another target, or with another value of a parameter, says nothing about the stored failures. */
+static bool runs_as_stored(const struct campaign *campaign, const struct campaign_remembered_list *failures,
+                           const struct campaign_command *stored)
+{
+    struct campaign_command given = {.name = stored->name};
+    add_options(&given, failures, campaign);
+    bool adds_nothing = has_all_words(stored, &given);
+    campaign_command_add_params(&given, &campaign->options->plan);
+    bool lacks_nothing = has_all_words(&given, stored);
+    campaign_command_release(&given);
+    return adds_nothing && lacks_nothing;
+}
+
 void cmd_night_note_last(const struct campaign *campaign)
 {
     char path[SERVER_PATH_MAX];
+    struct campaign_command options = {.name = "run"};
     struct campaign_remembered_list before = {0};
     struct campaign_remembered_list list = {0};
     read_last(&before);
-    campaign_remember_last(&list, &before, campaign);
+    bool is_alike =
+        before.count > 0 && cmd_last_load_options(&options) && runs_as_stored(campaign, &before, &options);
+    if (is_alike) {
+        campaign_remember_not_run(&list, &before, campaign);
+    }
+    if (list.count == 0) {
+        campaign_command_release(&options);
+    }
+    campaign_remember_last(&list, campaign);
 
-    if (before.count + list.count > 0 && cmd_last_path(LAST_FAILURES_PART, path) &&
+    if ((is_alike || list.count > 0) && cmd_last_path(LAST_FAILURES_PART, path) &&
         (access(path, F_OK) == 0 || server_cache_write(path, base_bytes_of(""), 0600))) {
+        add_options(&options, &list, campaign);
+        cmd_last_store_options(&options);
         (void)update_memory(&list, &before, path);
         server_cache_prune(LAST_FAILURES_PART, CMD_LAST_FOLDERS_MAX);
     }
+    campaign_command_release(&options);
     campaign_remembered_release(&list);
     campaign_remembered_release(&before);
 }

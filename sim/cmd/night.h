@@ -33,10 +33,14 @@ void cmd_night_keep(struct cmd_night *night, const struct campaign *campaign);
 bool cmd_night_renew(const struct cmd_night *night, const struct campaign *campaign,
                      const struct report_words *words, bool may_forget);
 /* Whether the command has `--retry last`. */
-bool cmd_night_retries_last(const struct cmd_night *night);
+bool cmd_night_retries_last(const struct campaign_command *command);
+/* If so, adds the target and the parameters of the last failures, unless the command replaces them. Returns false after
+ * printing an error. */
+bool cmd_night_add_last_options(struct campaign_command *command);
 /* Adds the files of the last failures to a command line without a path. The night owns the words. */
 void cmd_night_add_last_files(struct cmd_night *night, struct cmd_line *line);
-/* Updates the last failures of the current folder. A cache that cannot be written is no error. */
+/* Updates the last failures of the current folder. Failures under other options replace them. A cache that cannot be
+ * written is no error. */
 void cmd_night_note_last(const struct campaign *campaign);
 void cmd_night_release(struct cmd_night *night);
 

@@ -690,7 +690,7 @@ int cmd_run_finish(struct run *run, struct cmd_line *arguments, bool is_read)
 static bool prepare_last_failures(struct run *run, struct cmd_line *line)
 {
     cmd_night_take_options(&run->night, &line->command);
-    if (!cmd_night_retries_last(&run->night) || run->resumes || run->command->folder) {
+    if (!cmd_night_retries_last(&line->command) || run->resumes || run->command->folder) {
         return true;
     }
     if (run->plan.options.exhaust) {

@@ -2,6 +2,7 @@
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/last.h"
+#include "sim/cmd/night.h"
 #include "sim/cmd/usage.h"
 
 static int run_without_options(const struct cmd *command, struct cmd_line *line, int count,
@@ -43,6 +44,9 @@ int cmd_start(const struct cmd *command, struct cmd_line *line, int count, char 
     }
     cmd_cluster_files_expand(&line->command);
     if (command->is_single_run && !cmd_last_expand(&line->command)) {
+        return refuse(command, line);
+    }
+    if (!cmd_night_add_last_options(&line->command)) {
         return refuse(command, line);
     }
     cmd_line_list_words(line);

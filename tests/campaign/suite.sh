@@ -96,6 +96,23 @@ gives 0 '^1 scenario: 1 held, 0 did not (2 runs)' run . --retry last
 gives 0 '(27 runs)' run . --retry last
 has 'none of these scenarios has failed'
 gives 2 'only run takes' fuzz --retry last
+
+test_case "--retry last keeps the options of a failure, and a pass under others does not forget it"
+write sized 'expect(param("size", 1) < 5 or c:seed() ~= 3)'
+write tuned 'expect(param("level", 1) > 0)'
+gives 1 '(45 runs)' run . --param size=9 --param level=2
+gives 1 'replay .*sized.lua --seed 3 .*--param size=9' run --retry last -v
+gives 0 '(45 runs)' run .
+gives 0 '(1 run)' run --retry last --param size=2
+gives 1 '(1 run)' run --retry last
+write sized 'expect(param("size", 1) < 10)'
+gives 0 '(1 run)' run --retry last
+gives 2 'nothing has failed' run --retry last
+
+test_case "--retry last keeps the options that change a run"
+write rare 'expect(c:seed() ~= 2)'
+gives 1 '(9 runs)' run rare.lua --checks -lease
+gives 1 'replay .*rare.lua --seed 2 .*--checks -lease' run --retry last -v
 cd ..
 
 test_case "--failed-seeds leaves out expected violations"

@@ -207,15 +207,18 @@ static bool has_run(const struct campaign_remembered *entry, const struct campai
     return is_whole && entry->seeds.first >= tally->lowest_seed && entry->seeds.last <= tally->highest_seed;
 }
 
-void campaign_remember_last(struct campaign_remembered_list *list,
-                            const struct campaign_remembered_list *before, const struct campaign *campaign)
+void campaign_remember_not_run(struct campaign_remembered_list *list,
+                               const struct campaign_remembered_list *before, const struct campaign *campaign)
 {
     for (size_t slot = 0; slot < before->count; slot++) {
         if (!has_run(&before->items[slot], campaign)) {
             campaign_remembered_add(list, before->items[slot]);
         }
     }
+}
 
+void campaign_remember_last(struct campaign_remembered_list *list, const struct campaign *campaign)
+{
     campaign_remember_runs(list, campaign);
     campaign_remember_samples(list, campaign);
     for (const struct campaign_tally *tally = campaign->tallies;

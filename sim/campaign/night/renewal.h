@@ -25,9 +25,11 @@ void campaign_remember_unsettled(struct campaign_remembered_list *list,
 /* Adds the remembered runs that have failed again with an accepted finding. */
 void campaign_remember_accepted(struct campaign_remembered_list *list, const struct campaign *campaign);
 
-/* For `--retry last`: adds what has failed in a campaign, whatever the reason, and the entries of `before` that it has
- * not run. */
-void campaign_remember_last(struct campaign_remembered_list *list,
-                            const struct campaign_remembered_list *before, const struct campaign *campaign);
+/* For `--retry last`: these add the entries of `before` that a campaign has not run, and what has failed in it, whatever
+ * the reason. */
+void campaign_remember_not_run(struct campaign_remembered_list *list,
+                               const struct campaign_remembered_list *before,
+                               const struct campaign *campaign);
+void campaign_remember_last(struct campaign_remembered_list *list, const struct campaign *campaign);
 
 #endif
