@@ -106,6 +106,17 @@ gives 1 'unit.sh:1: election-timeout' run --cluster unit.sh --seeds 1 --filter '
 echo 'etcd --heartbeat-interval 1000 --election-timeout 600' >short.sh
 gives 2 'short.sh:1: etcd would refuse' run --cluster short.sh --seeds 1 --filter 'follower crashes'
 
+test_case "a value that etcd refuses is named with its own line of a unit"
+for flag in auto-compaction-retention=1d auto-compaction-mode=daily pre-vote=yes 'pre-vote true' \
+    backend-batch-interval=100 experimental-compaction-batch-limit=1k; do
+    printf '[Service]\nExecStart=/usr/bin/etcd \\\n# --%s \\\n  --%s \\\n  --name=a\n' "$flag" "$flag" >value.service
+    gives 1 "value.service:4: ${flag%%[ =]*}: etcd takes only" run --cluster value.service --seeds 1 --filter 'follower crashes'
+done
+
+test_case "k3s's cluster-reset is force-new-cluster"
+printf 'cluster-init: true\ncluster-reset: true\n' >k3s.yaml
+gives 1 'k3s.yaml:2: with force-new-cluster' run --cluster k3s.yaml --seeds 1 --filter 'follower crashes'
+
 test_case "a comment after a backslash ends a unit's command"
 printf '[Service]\nExecStart=/usr/bin/etcd \\ # the first\n  --name=a\n' >comment.service
 gives 2 'comment.service:3: found a flag outside ExecStart' run --cluster comment.service

@@ -85,9 +85,9 @@ bool etcd_config_check_flags(struct etcd_file *file, bool has_binary)
                                   setting->name);
         }
         bool is_template = strpbrk(setting->value, "$%{<#`") != NULL;
-        if (etcd_config_is_simulated(setting) && !is_template &&
-            etcd_is_malformed_flag(setting->name, setting->value)) {
-            return etcd_file_fail(file, setting->line, "%s: etcd takes only a whole number", setting->name);
+        if (etcd_config_is_simulated(setting) && !is_template && etcd_expected_value(setting)) {
+            return etcd_file_fail(file, setting->line, "%s: etcd takes only %s", setting->name,
+                                  etcd_expected_value(setting));
         }
     }
     return true;
@@ -415,7 +415,7 @@ static bool take_for_core(const struct etcd_setting *setting, json_t *options, s
         return false;
     }
 
-    if (meaning == ETCD_MODELLED && !etcd_is_malformed_flag(setting->name, setting->value)) {
+    if (meaning == ETCD_MODELLED && !etcd_expected_value(setting)) {
         (void)etcd_option_from_flag(&any_version, setting->name, setting->value, options);
     }
     return true;

@@ -25,6 +25,7 @@ enum { TEXT_BYTES = ETCD_FILE_BYTES_MAX + 1 };
 /* Each list has items [text, line]. */
 struct unit {
     struct etcd_file *file;
+    const char *text;
     json_t *environment;
     json_t *environment_files;
     json_t *commands;
@@ -310,6 +311,27 @@ static bool add_variables(struct unit *unit, const json_t *command)
     return is_good;
 }
 
+/* A command often has one flag on each line. Returns `first`, its first line, for a flag that a variable supplies. */
+static uint32_t line_of_flag(const struct unit *unit, uint32_t first, const char *flag)
+{
+    size_t size = strcspn(flag, "=");
+    uint32_t found = first;
+    const char *at = unit->text;
+    for (uint32_t line = 1; *at != '\0'; line++) {
+        const char *end = at + strcspn(at, "\n");
+        bool is_skipped = line < first || strchr("#;", at[strspn(at, BLANKS)]);
+        const char *word = is_skipped ? NULL : memmem(at, (size_t)(end - at), flag, size);
+        if (word && strchr("=\"\n" BLANKS, word[size])) {
+            found = line;
+        }
+        if (!is_skipped && !memchr(at, '\\', (size_t)(end - at))) {
+            break;
+        }
+        at = end + (*end == '\n');
+    }
+    return found;
+}
+
 static bool read_command(struct unit *unit, const json_t *item)
 {
     static const char *const programs[] = {"etcd", "*/etcd", "*/etcd-[0-9v]*", NULL};
@@ -329,6 +351,9 @@ static bool read_command(struct unit *unit, const json_t *item)
         is_good = expand_word(unit, line, written.items[i], &words);
     }
     for (uint32_t i = 0; is_good && i < words.count; i++) {
+        if (words.items[i][0] == '-') {
+            line = line_of_flag(unit, line_of(item), words.items[i]);
+        }
         is_good = etcd_file_add_word(unit->file, line, i > 0 ? words.items[i - 1] : "", words.items[i]);
     }
     server_arguments_release(&written);
@@ -364,7 +389,7 @@ bool etcd_file_parse_unit(struct etcd_file *file, const char *text)
         return etcd_file_fail(file, 1, "%.200s may change this unit; pass the output of systemctl cat",
                               drop_ins);
     }
-    struct unit unit = {file, json_array(), json_array(), json_array(), json_object(), false};
+    struct unit unit = {file, text, json_array(), json_array(), json_array(), json_object(), false};
     bool is_good = read_assignments(&unit, text) && apply(&unit);
     json_decref(unit.environment);
     json_decref(unit.environment_files);

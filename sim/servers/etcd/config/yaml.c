@@ -10,6 +10,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#define DEPLOYMENT_ADVICE                                                                                    \
+    "save etcd's command line or variables as a file, or run its images with faultline fuzz --deployment "   \
+    "FILE"
+
 /* --- a static pod --- */
 
 static bool read_variables(struct etcd_file *file, const struct yaml_node *container)
@@ -122,7 +126,7 @@ static bool read_manifest(struct etcd_file *file, const struct yaml_node *top, c
         return etcd_file_fail(
             file, kind->line,
             "found a Kubernetes %s, but expected kubeadm's ClusterConfiguration or etcd's static pod "
-            "(/etc/kubernetes/manifests/etcd.yaml); pass a StatefulSet with --deployment",
+            "(/etc/kubernetes/manifests/etcd.yaml); for a StatefulSet, " DEPLOYMENT_ADVICE,
             kind_for_error(kind));
     }
     const struct yaml_node *labels = yaml_get(yaml_get(top, "metadata"), "labels");
@@ -171,7 +175,7 @@ static bool read_document(struct etcd_file *file, const struct yaml_node *top)
                               "expected etcd's YAML file, an environment file or a static pod");
     }
     if (yaml_get(top, "services")) {
-        return etcd_file_fail(file, top->line, "found a Compose file; pass it with --deployment");
+        return etcd_file_fail(file, top->line, "found a Compose file; " DEPLOYMENT_ADVICE);
     }
     return kind ? read_manifest(file, top, kind) : etcd_document_read(file, top);
 }
