@@ -131,6 +131,7 @@ struct campaign_plan {
     size_t ignored_count;
     struct campaign_retried_task *retried; /* This shard's remembered runs, which are its first tasks. */
     size_t retried_count;
+    size_t unselected_count; /* The remembered failures of scenarios that the selection leaves out. */
 };
 
 /* Read all files. false: `error` says what is wrong; nothing is to be released. */

@@ -105,6 +105,9 @@ int cmd_help(struct cmd_line *line)
         cmd_usage_print_shared();
         return CMD_HELD;
     }
+    if (cmd_usage_print_option(topic)) {
+        return CMD_HELD;
+    }
     const struct cmd *command = cmd_named(topic);
     if (command && command->run == cmd_version) {
         return cmd_version(&(struct cmd_line){0});

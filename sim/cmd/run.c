@@ -163,6 +163,10 @@ static bool on_plan(void *context, const struct campaign_plan *plan, char error[
     if (run->night.before.is_whole_campaign && plan->retried_count == 0 && !run->plan.options.has_seeds) {
         fputs("faultline run: --retry last: none of these scenarios has failed, so all run\n", stderr);
     }
+    if (plan->unselected_count > 0 && !run->has_planned) {
+        fprintf(stderr, "faultline %s: warning: the selection leaves out %zu of the remembered failures\n",
+                run->command->name, plan->unselected_count);
+    }
     if (run->figures && !run->has_tables_only && !run->has_planned) {
         warn_without_gnuplot(plan);
     }

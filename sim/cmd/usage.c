@@ -245,6 +245,24 @@ void cmd_usage_print_shared(void)
     sim_console_print_page(stdout, cmd_usage_values);
 }
 
+bool cmd_usage_print_option(const char *name)
+{
+    bool is_found = false;
+    for (unsigned i = 0; i < cmd_count; i++) {
+        struct options own = cmd_all[i].usage ? options_of(&cmd_all[i]) : (struct options){0};
+        for (uint32_t slot = 0; slot < own.count; slot++) {
+            const struct campaign_option *option = own.items[slot];
+            if (option->help && strcmp(option->name, name) == 0) {
+                (void)sim_console_print(stdout, 4, "faultline %s %s%s%s: %s", cmd_all[i].name, name,
+                                        option->takes ? " " : "", option->takes ? option->takes : "",
+                                        option->help);
+                is_found = true;
+            }
+        }
+    }
+    return is_found;
+}
+
 static void print_summary(const struct options *options, const struct summary *summary)
 {
     putchar('\n');

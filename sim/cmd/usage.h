@@ -11,6 +11,8 @@ void cmd_usage_print(const struct cmd *command, bool is_summary);
 void cmd_usage_print_brief(const struct cmd *command);
 /* Prints once each option that several commands describe alike. */
 void cmd_usage_print_shared(void);
+/* Prints what each command says about an option such as "--seeds". Returns false if none lists it. */
+bool cmd_usage_print_option(const char *name);
 
 /* `heading` is set for the first option of each task, if the command has enough options to group. */
 typedef void cmd_usage_visitor(void *context, const char *heading, const struct campaign_option *option);

@@ -113,6 +113,12 @@ test_case "--retry last keeps the options that change a run"
 write rare 'expect(c:seed() ~= 2)'
 gives 1 '(9 runs)' run rare.lua --checks -lease
 gives 1 'replay .*rare.lua --seed 2 .*--checks -lease' run --retry last -v
+
+test_case "a night says if its selection hides a remembered failure"
+gives 1 '(9 runs)' run rare.lua --memory night
+gives 0 'the selection leaves out 1 of the remembered failures' run . --filter fine --retry night
+gives 1 '(9 runs)' run . --filter rare --retry night
+lacks 'leaves out'
 cd ..
 
 test_case "--failed-seeds leaves out expected violations"

@@ -100,6 +100,10 @@ is "a page" verdicts "$(completed help verd)"
 is "a function" await_leader "$(completed help api await_lead)"
 is "a path" '' "$(completed run sce)"
 
+test_case "help explains an option for each command that has it"
+gives 0 '^faultline run --retry FILE|last: ' help --retry
+has '^faultline merge --retry FILE: '
+
 test_case "help knows each topic that bash offers"
 for topic in $(completed help ''); do
     "$faultline" help "$topic" >out || fail "$topic is unknown"

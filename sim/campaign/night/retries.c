@@ -155,6 +155,15 @@ static void add_to_heirs(struct campaign_plan *plan, const struct campaign_remem
     }
 }
 
+static bool is_declared(const struct campaign_plan *plan, const struct campaign_remembered *entry)
+{
+    bool is_found = false;
+    for (size_t slot = 0; slot < plan->file_count; slot++) {
+        is_found = is_found || declares(plan->files[slot], entry);
+    }
+    return is_found;
+}
+
 static void add_spans(struct campaign_plan *plan, const struct campaign_remembered_list *list)
 {
     const struct script_scenario **scenarios =
@@ -169,6 +178,7 @@ static void add_spans(struct campaign_plan *plan, const struct campaign_remember
             maybe_add_entry(&plan->units[slot], entry);
         } else {
             add_to_heirs(plan, entry);
+            plan->unselected_count += is_declared(plan, entry);
         }
     }
     free(scenarios);

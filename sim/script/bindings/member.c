@@ -181,8 +181,8 @@ sim_machine_number script_check_machine(lua_State *lua, int index, const char *c
         member = app_named(script_run_check(lua, call)->world, lua_tostring(lua, index));
     }
     if (member == 0) {
-        script_argument_error(lua, index, call,
-                              "a member (or its number or name), a client, an application or \"discovery\"");
+        script_refuse_member_or_site(
+            lua, index, call, "a member (or its number or name), a client, an application or \"discovery\"");
     }
     return member;
 }
