@@ -135,7 +135,7 @@
 ---@field heartbeat? faultline.duration `heartbeat = 100*ms`: heartbeat interval
 ---@field election? faultline.duration `election = 1*s`: minimum election timeout
 ---@field tick? faultline.duration `tick = nil`: timer resolution; nil: the heartbeat interval
----@field election_spread? faultline.duration `election_spread = nil`: timeouts are drawn in whole ticks from [election, election + spread]; nil: equal to election
+---@field election_spread? faultline.duration `election_spread = nil`: timeouts are drawn in whole ticks from election to just below election + spread; nil: equal to election
 ---@field candidate_timeout? faultline.delay `candidate_timeout = nil`: timeout after campaigning until a leader is known: a duration or {a, b}; nil: the usual timeout
 ---@field backoff? integer `backoff = 1`: multiplies a candidate's timeout after each failed election, up to 1024 times in total
 ---@field vote_resets? "asked"|"granted" `vote_resets = "asked"`: vote requests that reset the election timer: any with a higher term ("asked", etcd) or only "granted" ones (the paper)

@@ -107,10 +107,15 @@ static void read_keys(lua_State *lua, int index, const struct script_path *path,
         struct script_path inner = script_path_in(path, "date");
         script_path_error(lua, &inner, "found \"%s\", expected " SIM_DATE_EXPECTED, out->date);
     }
+    uint64_t tick_ns = out->tick_ns > 0 ? out->tick_ns : out->heartbeat_ns;
     if (out->election_spread_ns == UINT64_MAX) {
         out->election_spread_ns = spread_ns;
     } else if (out->election_spread_ns == 0) {
-        out->election_spread_ns = out->tick_ns > 0 ? out->tick_ns : out->heartbeat_ns; /* One to draw from. */
+        out->election_spread_ns = tick_ns; /* One to draw from. */
+    } else if (out->election_spread_ns < tick_ns) {
+        struct script_path inner = script_path_in(path, "election_spread");
+        script_path_error(lua, &inner, "found less than one tick (%g ms), so all timeouts would be equal; "
+                          "set a shorter tick, or a spread of 0", (double)tick_ns / 1e6);
     }
 }
 
