@@ -80,9 +80,11 @@ static const char *hint_for_data(const struct cmd_attempts *attempts, const stru
         return "no read has returned a value yet; if this reply has one, the driver's get is wrong";
     }
     if (finding->checker == CHECK_HISTORY && action && strcmp(action, "get") == 0) {
-        return "the driver works, and the server's reads are stale; if that is intended, add stale_reads = "
-               "true, which "
-               "replaces the guarantee \"history\" with \"store\"";
+        return "if no client wrote this value, the driver's put or get is wrong; otherwise the server's "
+               "reads are "
+               "stale, and if that is intended, add stale_reads = true, which replaces the guarantee "
+               "\"history\" "
+               "with \"store\"";
     }
     return NULL;
 }
@@ -106,7 +108,8 @@ void cmd_server_print_hint(const struct cmd_attempts *attempts, const struct scr
     bool is_about_data = (checker & (CHECK_BIT(HISTORY) | CHECK_BIT(DURABILITY) | CHECK_BIT(STORE))) != 0;
     if (finding && check_finding_cause(finding)) {
         if (is_about_data && attempts->has_found_value) {
-            puts("       the driver works; this finding is about the server");
+            puts("       the driver's requests work; this finding is about the server, or the options in "
+                 "`start`");
         }
         return;
     }

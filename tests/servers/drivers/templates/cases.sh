@@ -16,7 +16,7 @@ gives 0 '^ok  *members restart' server d.lua --server-args 'local-reads flat-key
 
 test_case "a hint follows from what failed"
 plain "$named"
-gives 1 "hint: the driver works, and the server's reads are stale" server d.lua --server-args local-reads
+gives 1 "hint: .* otherwise the server's reads are stale" server d.lua --server-args local-reads
 has 'request: get on m.: .GET '
 has 'reply: .\(ABSENT\|VALUE first\)'
 lacks '0\.0\.0\.0\|redirect()'
