@@ -61,8 +61,7 @@ static void note_assumed_size(const struct script_run *run, const struct sim_clu
 
     if (sim_world_options(run->world)->target->cluster_defaults && cluster->members > 1 && !is_described) {
         check_limit(sim_world_check(run->world), CHECK_LIMIT_NOTE, CHECK_ALL,
-                    "--server-config: the file lists no members, so %u were assumed",
-                    (unsigned)cluster->members);
+                    "the configuration lists no members, so %u were assumed", (unsigned)cluster->members);
     }
 }
 

@@ -230,7 +230,7 @@ static const char *read_founder(const struct etcd_file *file, struct etcd_founde
         read_urls(etcd_file_find(file, "initial-advertise-peer-urls"), DEFAULT_URL, &out->advertised) !=
             PLAIN ||
         (has_list && read_urls(etcd_file_find(file, "initial-cluster"), DEFAULT_URL, &out->list) != PLAIN)) {
-        return "has a template or an unusual URL";
+        return "has an unset variable, a template or an unusual URL";
     }
     if (out->advertised.line == 0 && cluster_host_is_wildcard(out->listeners.items[0].host)) {
         return "advertises its machine's default address";

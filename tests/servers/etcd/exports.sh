@@ -28,4 +28,8 @@ printf 'mkdir data || export ETCD_ELECTION_TIMEOUT=5000\netcd --name a\n' >start
 gives 2 'start.sh:1: found "||"' run e.lua --server-config start.sh
 printf 'export ETCD_ELECTION_TIMEOUT=5000\nsudo etcd --name a\n' >start.sh
 gives 2 'start.sh:1: ETCD_ELECTION_TIMEOUT: .*sudoers' run e.lua --server-config start.sh
+
+test_case "a missing backslash is named"
+printf 'etcd --name a\n  --election-timeout 5000\n' >start.sh
+gives 2 'start.sh:2: .*a backslash must' run e.lua --server-config start.sh
 finish

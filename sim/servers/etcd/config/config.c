@@ -366,7 +366,9 @@ void etcd_config_close(struct server *server)
 static void list_setting(char *list, size_t size, const struct etcd_setting *setting)
 {
     if (!setting->is_default) {
-        sim_text_append_item(list, size, ", ", "%s (line %u)", setting->name, setting->line);
+        bool is_unknown_key = setting->section && etcd_meaning_of(setting->name) == ETCD_UNKNOWN;
+        sim_text_append_item(list, size, ", ", "%s (line %u)", is_unknown_key ? setting->key : setting->name,
+                             setting->line);
     }
 }
 

@@ -4,6 +4,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/etcd/config/file.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_file.h"
@@ -223,6 +224,16 @@ static void skip_comments(struct cursor *cursor)
     }
 }
 
+/* Many environment files have headings such as [Member], which systemd skips like any line without "=". */
+static void skip_headings(struct cursor *cursor)
+{
+    skip_comments(cursor);
+    while (*cursor->at == '[' && cursor->at[1 + strspn(cursor->at + 1, ETCD_NAME_LETTERS " ")] == ']') {
+        cursor->at = strchr(cursor->at, ']') + 1;
+        skip_comments(cursor);
+    }
+}
+
 /* Moves past "NAME=". Returns false if the line is no assignment. */
 static bool read_name(struct cursor *cursor, char name[ETCD_NAME_MAX + 1])
 {
@@ -277,7 +288,7 @@ static bool parse_environment(struct etcd_file *file, struct cursor cursor, json
 {
     /* Units append these to the command, as Debian's does with the first. */
     static const char *const with_flags[] = {"DAEMON_ARGS", "ETCD_ARGS", "ETCD_OPTS", "ETCD_OPTIONS", NULL};
-    for (; *cursor.at != '\0'; skip_comments(&cursor)) {
+    for (skip_headings(&cursor); *cursor.at != '\0'; skip_headings(&cursor)) {
         char name[ETCD_NAME_MAX + 1];
         char value[ETCD_VALUE_MAX + 1];
         uint32_t line = cursor.line;
@@ -305,8 +316,10 @@ bool etcd_file_parse(struct etcd_file *file, const char *text)
     struct cursor first = {text, 1};
     skip_comments(&first);
     struct cursor ahead = first;
-    bool is_unit = *first.at == '[';
-    bool is_environment = *first.at == '\0' || read_name(&ahead, name);
+    skip_headings(&ahead);
+    bool has_variable = read_name(&ahead, name);
+    bool is_unit = *first.at == '[' && (!has_variable || !sim_starts_with(name, "ETCD_"));
+    bool is_environment = !is_unit && (*first.at == '\0' || has_variable);
     bool is_yaml = !is_environment && first.at[strcspn(first.at, ":" BLANKS "\r\n")] == ':';
     bool is_document = is_yaml || strncmp(first.at, "---", strlen("---")) == 0 || *first.at == '{';
     bool is_script = !is_unit && !is_document && etcd_has_command(text);
@@ -354,9 +367,7 @@ bool etcd_file_read_variables(struct etcd_file *file, const char *path, json_t *
     if (!text) {
         return false;
     }
-    struct cursor first = {text, 1};
-    skip_comments(&first);
-    bool is_good = parse_environment(file, first, values);
+    bool is_good = parse_environment(file, (struct cursor){text, 1}, values);
     free(text);
     return is_good;
 }

@@ -289,6 +289,12 @@ static bool run_command(struct script *script, const struct command *command, en
         return run_etcd(script, command, program);
     }
 
+    if (name[0] == '-' && program == 0) {
+        return etcd_file_fail(
+            script->file, line_at(command, 0),
+            "found a flag outside etcd's command; a backslash must be the last character of the line before");
+    }
+
     bool changes_shell = !has_name || strcmp(name, "export") == 0 || strcmp(name, "set") == 0;
     if (!changes_shell || program > 0 || (has_name && command->assignment_count > 0)) {
         return refuse_field(script, command, has_name ? program : 0);

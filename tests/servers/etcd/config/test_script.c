@@ -157,10 +157,11 @@ Test(etcd_script, a_script_is_refused_or_gives_what_a_shell_gives)
     cr_expect(unlink("etcd") == 0 && unlink("start.sh") == 0 && chdir("..") == 0 && rmdir(folder) == 0);
 }
 
-Test(etcd_script, an_environment_file_that_names_etcd_is_no_script)
+Test(etcd_script, an_environment_file_is_neither_script_nor_unit)
 {
     static const char *const texts[] = {"ETCD_DATA_DIR= /var/lib/etcd\nETCD_NAME=a\n",
                                         "ETCD_NAME=a\n; etcd --help\n",
+                                        "[Member]\nETCD_DATA_DIR=/etcd\n[Clustering]\nETCD_NAME=a\n",
                                         "ETCD_NAME=a\nETCD_OPTS=--data-dir /var/lib/etcd --debug\n"};
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         static struct etcd_file file;
