@@ -591,6 +591,7 @@ end
 
 function faults.storm(c, length) return inject(c, "storm", { latency = random(0.01, 0.1) * length }) end
 function faults.mtu(c) return inject(c, "mtu", { amount = choose { 576, 1400 } }) end
+function faults.rollout(c) return inject(c, "rollout", {}) end
 function faults.crash_all(c, _, pool) return inject(c, "crash_all", { on = pool() }) end
 function faults.blackout(c, _, pool) return inject(c, "blackout", { on = pool() }) end
 
@@ -610,6 +611,21 @@ for _, name in ipairs { "disk_error", "sync_error", "disk_full" } do
       fault:undo()
       if not m.alive then m:restart() end
     end }
+  end
+end
+
+for _, name in ipairs { "bit_flip", "volume_loss" } do
+  faults[name] = function(c, _, pool)
+    failing_machine = failing_machine or victim(pool)
+    return failing_machine and inject(c, name, { on = failing_machine })
+  end
+end
+
+-- These are requests to the cluster, so an application among the victims is spared.
+for _, name in ipairs { "defrag", "compact", "move_leader", "update_member" } do
+  faults[name] = function(c, _, pool)
+    local m = victim(pool)
+    return native.is_member(m) and inject(c, name, { on = m })
   end
 end
 

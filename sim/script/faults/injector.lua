@@ -230,6 +230,47 @@ local function jump_clock(_, options)
   return function() m:clock { jump = -options.amount } end
 end
 
+---@type fun(c: faultline.cluster, options: table): function
+local function remove_name(c, options)
+  local m = native.machine(options.on, "c:inject: on")
+  return push_setting("dns", m, false, true, function(how) c:dns(m, how) end)
+end
+
+---@type fun(c: faultline.cluster, options: table): function
+local function expire_certificate(_, options)
+  local m = native.machine(options.on, "c:inject: on")
+  return push_setting("certificate", m, { expires = -1 }, {}, function(dates) m:certificate(dates) end)
+end
+
+-- --- faults that need no repair, or have none ---
+
+---@param act fun(c: faultline.cluster, m: injector.machine, amount: number?)
+---@return fun(c: faultline.cluster, options: table): function
+local function once(act)
+  return function(c, options)
+    act(c, native.machine(options.on, "c:inject: on"), options.amount)
+    return function() end
+  end
+end
+
+---Like any other fault, a request returns at once, and the scenario does not learn its reply.
+---@param send fun(c: faultline.cluster, m: faultline.member)
+---@return fun(c: faultline.cluster, options: table): function|false, string?
+local function request(send)
+  return function(c, options)
+    local m = native.machine(options.on, "c:inject: on")
+    if not m.alive then return false, m.name .. " is down" end
+    spawn(send, c, m)
+    return function() end
+  end
+end
+
+---@type fun(c: faultline.cluster, m: faultline.member)
+local function compact(c, m)
+  if not offers("revisions") then return m:compact() end
+  c:client { endpoints = m }:compact(m.revision)
+end
+
 -- --- several victims ---
 
 ---Injects a fault into each machine of a list or member of a site. It is refused only if none takes it.
@@ -290,8 +331,11 @@ end
 
 -- --- c:inject ---
 
----@type injector.kind for each row that needs only a victim
-local PLAIN = { required = { "on" }, inject = on_each(take_down) }
+---@param inject fun(c: faultline.cluster, options: table, row: table): function|false, string?
+---@return injector.kind
+local function with_victim(inject) return { required = { "on" }, inject = on_each(inject) } end
+
+local PLAIN = with_victim(take_down) -- For each row that has `inject`.
 
 ---@param part string the kind that hits all members, or those of `on`
 ---@return injector.kind
@@ -348,6 +392,24 @@ local KINDS = {
   disk_error = with_amount(disk_setting({ "write", "sync" }, always)),
   sync_error = with_amount(disk_setting({ "sync" }, always)),
   disk_full = with_amount(disk_setting({ "full" }, space_used)),
+  bit_flip = with_amount(once(function(_, m, count) m:disk { rot = count or 1 } end)),
+
+  dns = with_victim(remove_name),
+  certificate = with_victim(expire_certificate),
+
+  defrag = with_victim(request(function(_, m) m:defrag() end)),
+  compact = with_victim(request(compact)),
+  move_leader = with_victim(request(function(c, m) c:move_leader(m) end)),
+  update_member = with_victim(request(function(c, m) c:update_member(m) end)),
+
+  -- Kubernetes repairs these.
+  delete = with_victim(once(function(_, m) m:delete() end)),
+  volume_loss = with_victim(once(function(_, m) m:volume_loss() end)),
+  evict = with_victim(once(function(c, m) c:evict { m } end)),
+  rollout = { required = {}, inject = function(c)
+    c:rollout()
+    return function() end
+  end },
 }
 
 ---@param c faultline.cluster

@@ -138,13 +138,11 @@ void script_fault_refuse_if_only_drawn(lua_State *lua, int index, const char *ca
 
     const struct sim_fault_row *row = sim_fault_row(kind);
     if (row->method) {
-        script_error(lua, "%s: only a fuzzer takes \"%s\" by name; call %s:%s%s", call, name,
+        script_error(lua, "%s: \"%s\" needs arguments that only its own call takes; call %s:%s%s", call, name,
                      row->objects & SIM_ON_CLUSTER ? "c" : "m", row->method, row->arguments);
     }
-    script_error(lua,
-                 "%s: only a fuzzer takes \"%s\" by name, since it consists of several calls; see faultline "
-                 "help faults",
-                 call, name);
+    script_error(lua, "%s: \"%s\" names a pattern of other faults, so inject those (%s)", call, name,
+                 row->effect);
 }
 
 /* --- calls --- */

@@ -76,7 +76,10 @@ scenario "a stall lasts until it is undone" { seeds = 1, cluster = { members = 1
 end }
 
 -- Each name of --faults that works on a core is taken by both calls, or refused by both in the same words.
-local NEEDS_PROGRAMS = { recreate = true, node_loss = true, reset = true }
+local NEEDS_PROGRAMS = {
+  recreate = true, node_loss = true, reset = true, dns = true, certificate = true, delete = true, evict = true,
+  rollout = true, volume_loss = true,
+}
 local OPTIONS = {
   partition = { on = 1, to = 2 }, cut = { on = 1, to = 2 }, delay = { on = 1, to = 2 },
   late = { on = 1, latency = 0.1 }, lag = { on = 1, latency = 0.1 }, storm = { latency = 0.1 }, loss = { loss = 0.1 },
@@ -99,7 +102,7 @@ for name, kind in pairs(fault_kinds()) do
         fault:undo()
         if not c[1].alive then c[1]:restart() end
       end
-      expect(is_drawn or drawing:match "only a fuzzer.*" == fault:match "only a fuzzer.*")
+      expect(is_drawn or fault:find(drawing:match '"[a-z_]+" .*', 1, true))
     end }
   end
 end

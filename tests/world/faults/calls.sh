@@ -79,7 +79,7 @@ ends 0 run "$root/tests/world/faults/injector.lua" --jobs 1
 
 test_case "c:inject refuses wrong arguments at the caller's line"
 runs 2 'case.lua:1: c:inject: found .*"cutt"' "$start c:inject('cutt', {})"
-runs 2 'case.lua:1: c:inject: only a fuzzer takes .*call m:disk' "$start c:inject('bit_flip', { on = m })"
+runs 2 'case.lua:1: c:inject: "sick_host" names a pattern of other faults' "$start c:inject('sick_host', { on = m })"
 runs 2 'expected a table of options' "$start c:inject('crash', m)"
 runs 2 'the option to is required' "$start c:inject('cut', { on = m })"
 runs 2 '"during".*expected one of the options on' "$start c:inject('pause', { on = m, during = 1 })"

@@ -183,3 +183,35 @@ for name, obstruct in pairs(OBSTACLES) do
     end)
   end
 end
+
+-- --- an operator's requests, and damage ---
+
+case("move_leader makes its victim the leader", {}, function(c, _, follower)
+  c:inject("move_leader", { on = follower })
+  eventually(function() return c:leader() == follower end, { within = E / 2 })
+end)
+
+case("compact discards the history that its victim has", {}, function(c, leader)
+  local cli = c:client()
+  local first = assert(cli:put("k", "1"))
+  expect(cli:put("k", "2"))
+  c:await_converged()
+  c:inject("compact", { on = leader })
+  sleep(1*s)
+  local _, err = cli:get("k", { rev = first })
+  expect(err.code == "compacted")
+end)
+
+case("defrag reaches its victim, unless that is down", {}, function(c, _, follower, other)
+  local cli = c:client()
+  local revision
+  for i = 1, 20 do revision = assert(cli:put("k", ("x"):rep(10*KiB) .. i)) end
+  expect(cli:compact(revision))
+  sleep(1*s)
+  c:inject("defrag", { on = follower })
+  sleep(1*s)
+  expect(follower.database < other.database)
+
+  other:crash()
+  expect(not c:inject("defrag", { on = other }))
+end)

@@ -13,9 +13,14 @@ last=$((first + 1))
 test_case "effects, from seed $first"
 gives 0 ' \?\([0-9]*\) scenarios: \1 held' run "$here/effects.lua" --seeds "$first..$last" --jobs 1
 
+runs 0 '^faults injected: 1 bit_flip$' 'c:await_healthy() c:inject("bit_flip", { on = c[1], amount = 3 })'
+
 test_case "wrong arguments"
 runs 2 'the name of a fault' 'c:inject("nonsense", {})'
-runs 2 'only a fuzzer takes "dns" by name; call c:dns' 'c:inject("dns", {})'
+runs 2 '"lock_hold" needs arguments that only its own call takes; call m:hold_at' 'c:inject("lock_hold", {})'
+runs 3 'needs server processes' 'c:inject("dns", { on = c[1] })'
+runs 3 'needs TLS' 'c:nemesis { kinds = { "certificate" }, every = 1, during = 2 } sleep(2)'
+runs 3 'only a Kubernetes manifest has' 'c:inject("rollout", {})'
 runs 2 'a table of options' 'c:inject("hold")'
 runs 2 'found "fast"' 'c:inject("slow", { on = c[1], factor = "fast" })'
 runs 2 'c:inject: type' 'c:inject("drop", { type = {} })'
