@@ -3,6 +3,8 @@
 
 #include "sim/script/arguments.h"
 #include "sim/script/modules.h"
+#include "sim/script/run/inputs.h"
+#include "sim/script/run/run.h"
 #include "sim/script/state.h"
 #include "sim/script/value.h"
 
@@ -14,16 +16,43 @@ static int wrong(lua_State *lua)
     script_argument_error(lua, 1, lua_tostring(lua, 2), lua_tostring(lua, 3));
 }
 
+/* native.assertion_count(): how many assertions the run has evaluated. */
+static int get_assertion_count(lua_State *lua)
+{
+    lua_pushinteger(lua, (lua_Integer)script_run_check(lua, call)->expects);
+    return 1;
+}
+
+/* native.count_invariant(name, has_checked) */
+static int count_invariant(lua_State *lua)
+{
+    script_input_count(script_run_check(lua, call), CHECK_EVIDENCE_USED_INVARIANT, lua_tostring(lua, 1),
+                       lua_toboolean(lua, 2) != 0);
+    return 0;
+}
+
+/* native.skip_invariant(name, capability) */
+static int skip_invariant(lua_State *lua)
+{
+    check_skipped(sim_world_check(script_run_check(lua, call)->world), CHECK_EVIDENCE_SKIPPED_INVARIANT,
+                  lua_tostring(lua, 1), lua_tostring(lua, 2));
+    return 0;
+}
+
 /* The name is the upvalue. */
 static int declare(lua_State *lua)
 {
+    static const luaL_Reg native[] = {{"assertion_count", get_assertion_count},
+                                      {"count_invariant", count_invariant},
+                                      {"skip_invariant", skip_invariant},
+                                      {"wrong", wrong},
+                                      {NULL, NULL}};
     if (!lua_istable(lua, 1)) {
         script_argument_error(lua, 1, call, "a table");
     }
 
     lua_newtable(lua);
-    lua_pushcfunction(lua, wrong);
-    lua_setfield(lua, -2, "wrong");
+    luaL_setfuncs(lua, native, 0);
     script_module_open(lua, "faults.fuzzer");
     lua_pushvalue(lua, lua_upvalueindex(1));
     lua_pushvalue(lua, 1);

@@ -8,10 +8,12 @@ local require = ...
 local native = require "native"
 local choose, choose_evenly, expect, ipairs, now, offers = choose, choose_evenly, expect, ipairs, now, offers
 local pairs, param, random, reached, sleep, spawn, type = pairs, param, random, reached, sleep, spawn, type
+local choose_in_turn = choose_in_turn
 
 local FAULTS = { "crash", "power_off", "stop", "pause", "isolate", "partition", "cut", "delay", "disk_stall" }
 local RANDOM_CASE = "random"
 local DURATION, LONGEST_FAULT = 20, 4 -- In election timeouts.
+local WEIGHT_MAX = 100
 local OPEN_STEPS_MAX = 16 -- An outage would otherwise pile up steps that wait.
 
 ---@class fuzzer.row a step or a case
@@ -41,8 +43,8 @@ local function read_row(place, given, field)
   if type(given[field]) ~= "function" then
     native.wrong(given[field], ("fuzzer: %s.%s"):format(place, field), "a function")
   end
-  if math.type(weight) ~= "integer" or weight < 1 or weight > 100 then
-    native.wrong(weight, ("fuzzer: %s.weight"):format(place), "an integer from 1 to 100")
+  if math.type(weight) ~= "integer" or weight < 1 or weight > WEIGHT_MAX then
+    native.wrong(weight, ("fuzzer: %s.weight"):format(place), "an integer from 1 to " .. WEIGHT_MAX)
   end
   return { weight = weight, needs = given.needs, act = given[field] }
 end
@@ -61,14 +63,36 @@ local function read_rows(group, given, field)
   return rows
 end
 
+---@type fun(row: fuzzer.row): boolean
+local function is_offered(row) return not row.needs or offers(row.needs) end
+
 ---@param rows table<string, fuzzer.row>
 ---@return string[] names of those that the target can run, each as often as its weight
 local function deck_of(rows)
   local deck = {}
   for name, row in pairs(rows) do
-    for _ = 1, (not row.needs or offers(row.needs)) and row.weight or 0 do table.insert(deck, name) end
+    for _ = 1, is_offered(row) and row.weight or 0 do table.insert(deck, name) end
   end
   return deck
+end
+
+---Consecutive seeds follow this list, so wherever they begin, each case has a turn before any of its weight has a second.
+---Random steps take every other seed.
+---@param cases table<string, fuzzer.row>
+---@param has_steps boolean
+---@return string[]
+local function turns_of(cases, has_steps)
+  local turns = {}
+  for round = 1, WEIGHT_MAX do
+    for name, row in pairs(cases) do
+      if row.weight >= round and is_offered(row) then
+        if has_steps then table.insert(turns, RANDOM_CASE) end
+        table.insert(turns, name)
+      end
+    end
+  end
+  if has_steps and #turns == 0 then return { RANDOM_CASE } end
+  return turns
 end
 
 ---@param options any
@@ -144,6 +168,38 @@ local function take_random_steps(run, steps, check)
   while open_count > 0 do sleep(E / 4) end
 end
 
+---An invariant checks something if it returns a value, which must then be true, or if it evaluates an assertion. A
+---campaign in which it never does either is not judged.
+---@param name string
+---@param row fuzzer.row
+---@param run table
+local function check_invariant(name, row, run)
+  local assertion_count = native.assertion_count()
+  local results = table.pack(row.act(run))
+  if results.n > 0 then expect(results[1], name) end
+  if native.assertion_count() > assertion_count then native.count_invariant(name, true) end
+end
+
+---@param invariants table<string, fuzzer.row>
+---@param run table
+---@return fun() check of all those that the target can run
+local function prepare_invariants(invariants, run)
+  local offered = {}
+  for name, row in pairs(invariants) do
+    if is_offered(row) then
+      offered[name] = row
+      native.count_invariant(name, false)
+    else
+      native.skip_invariant(name, row.needs)
+    end
+  end
+  if next(invariants) and not next(offered) then not_applicable("the target lacks what each invariant needs") end
+
+  return function()
+    for name, row in pairs(offered) do check_invariant(name, row, run) end
+  end
+end
+
 ---@param c faultline.cluster
 ---@return table run what the author's functions share
 local function new_run(c)
@@ -168,9 +224,8 @@ return function(name, given)
   if cases[RANDOM_CASE] then native.wrong(RANDOM_CASE, "fuzzer: cases", "another name than the default case's") end
   if not (next(steps) or next(cases)) then native.wrong(nil, "fuzzer: steps", "at least one step or case") end
 
-  local deck, values = deck_of(cases), { RANDOM_CASE }
+  local turns, values = turns_of(cases, next(steps) ~= nil), { RANDOM_CASE }
   for case in pairs(cases) do table.insert(values, case) end
-  for _ = 1, next(steps) and math.max(#deck, 1) or 0 do table.insert(deck, RANDOM_CASE) end
   declare_param("case", { values = values })
 
   local options = { seeds = { core = 200, server = 20 }, limit = 3600 }
@@ -184,18 +239,14 @@ return function(name, given)
   function options.run(c)
     for step in pairs(steps) do count_row("step", step, false) end
     for case in pairs(cases) do count_row("case", case, false) end
-    if #deck == 0 then not_applicable("the target lacks what each case needs") end
+    if #turns == 0 then not_applicable("the target lacks what each case needs") end
 
     local run = new_run(c)
-    local function check()
-      for text, row in pairs(invariants) do
-        if not row.needs or offers(row.needs) then expect(row.act(run) ~= false, text) end
-      end
-    end
+    local check = prepare_invariants(invariants, run)
 
     c:await_healthy()
     if setup then setup.act(run) end
-    local case = param("case", choose_evenly("case", deck))
+    local case = param("case", choose_in_turn(turns))
     if case == RANDOM_CASE then
       take_random_steps(run, steps, check)
     else

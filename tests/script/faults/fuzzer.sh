@@ -24,6 +24,20 @@ rows() {
     fuzzes 1 'run.count < 5' "$setup, steps = { $put }, invariants = { few = function(run) expect(run.count < 5) end }" --seed 1
     fuzzes 1 'few writes' "$setup, steps = { $put }, invariants = { ['few writes'] = function(run) return run.count < 5 end }" --seed 1
 
+    test_case "a result of nil fails, as it does in expect"
+    fuzzes 1 'a typo' "$setup, steps = { $put }, invariants = { ['a typo'] = function(run) return run.cuont end }" --seed 1
+
+    test_case "an invariant that neither asserts nor returns anything is not judged, even beside one that does"
+    sound='sound = function(run) expect(run.count >= 0) end'
+    fuzzes 3 'the invariant "idle" of "own" checked nothing' "$setup, steps = { $put }, invariants = { $sound, idle = function() end }" --seeds 2
+    lacks 'invariant "sound"'
+    fuzzes 0 '1 held' "$setup, steps = { $put }, invariants = { late = function(run) if run.count > 3 then return true end end }" --seeds 2
+
+    test_case "an invariant that the target cannot check is named, and alone it is no pass"
+    unmet="unmet = { needs = 'processes', check = error }"
+    fuzzes 0 'the invariant "unmet" was not checked: it needs processes' "$setup, steps = { $put }, invariants = { $sound, $unmet }" --seeds 2
+    fuzzes 3 'lacks what each invariant needs' "$setup, steps = { $put }, invariants = { $unmet }" --seeds 2
+
     test_case "--faults replaces the drawn kinds, and the report names the others"
     fuzzes 0 '^faults injected: [0-9]* pause$' "$setup, steps = { $put }" --seeds 2 --faults pause
     has '^not tried: crash, .*(pass --faults)'
@@ -38,6 +52,13 @@ rows() {
     fuzzes 1 '4 seeds, 2 violated' "$cases" --seeds 4
     fuzzes 0 'not tried: .*case broken' "$cases" --seeds 2 --param case=random
     fuzzes 2 'expected one of random, broken' "$cases" --param case=brokn
+
+    test_case "each case has a turn before any has a second, from any first seed"
+    four='cases = { a = function(run) run.c[1]:crash() end, b = function() end, c = function() end, d = function() end }'
+    for first in 1 2 7 100 7777; do
+        fuzzes 0 '4 seeds' "$four" --seeds "$first..$((first + 3))" -v
+        is "cases from seed $first" 4 "$(grep -c ' 1 run: the case' out)"
+    done
 
     test_case "a step that the target cannot run is not tried"
     fuzzes 0 'not tried: .*step never' "$setup, steps = { $put, never = { needs = 'processes', act = error } }" --seeds 2
