@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/plan.h"
 
-#include "sim/base/affixes.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
@@ -135,33 +134,17 @@ static bool add_file(struct campaign_plan *plan, const char *path, bool is_named
     return true;
 }
 
-static bool find_module(const struct campaign_plan *plan, const char *path, struct script_text *text)
+static bool is_required(const struct campaign_plan *plan, const char *path)
 {
+    struct script_text text;
     for (size_t i = 0; i < plan->file_count; i++) {
-        for (uint32_t place = 1; script_text_of(plan->files[i], place, text); place++) {
-            if (text->module && strcmp(text->path, path) == 0) {
+        for (uint32_t place = 1; script_text_of(plan->files[i], place, &text); place++) {
+            if (text.module && strcmp(text.path, path) == 0) {
                 return true;
             }
         }
     }
     return false;
-}
-
-static bool is_required(const struct campaign_plan *plan, const char *path)
-{
-    return find_module(plan, path, &(struct script_text){0});
-}
-
-/* Opening such a module by itself would only load all that it requires once more. */
-static bool is_plain_module(const struct campaign_plan *plan, const char *path)
-{
-    struct script_text text;
-    bool is_plain = find_module(plan, path, &text);
-    for (size_t at = 0; is_plain && at < text.bytes.size; at++) {
-        is_plain = !sim_bytes_have_at(text.bytes, at, "scenario") &&
-                   !sim_bytes_have_at(text.bytes, at, "experiment");
-    }
-    return is_plain;
 }
 
 /* A module may not load by itself, because its `require` calls are relative to the scenario that uses it. That is an
@@ -172,7 +155,8 @@ static bool add_files(struct campaign_plan *plan, const struct campaign_files *f
     char **errors = sim_allocate((files->count + 1) * sizeof errors[0]);
     const struct script_file **empty = sim_allocate((files->count + 1) * sizeof(struct script_file *));
     for (size_t i = 0; i < files->count; i++) {
-        if (!files->is_named[i] && is_plain_module(plan, files->paths[i])) {
+        /* Only running a user's module shows whether it declares a scenario. The hundred shipped ones declare none. */
+        if (!files->is_named[i] && is_required(plan, files->paths[i]) && campaign_is_shipped(files->paths[i])) {
             continue;
         }
 

@@ -49,6 +49,13 @@ echo 'experiment "e" { grid = { n = { 1 } }, run = function(_, p) expect(p.n == 
 gives 2 'e.lua: found only experiments; use faultline sweep' run two.lua folder/e.lua
 echo 'return { twice = function(n) return 2 * n end }' >folder/module.lua
 gives 0 'module.lua was ignored' run folder --seeds 1
+mkdir shared
+echo 'return function(name) scenario(name) { run = function(c) expect(c:seed() == 0) end } end' >shared/c.lua
+echo 'require "c" "made by a helper"' >shared/b.lua
+echo 'fuzzer "own steps" { steps = { wrong = function(run) expect(run.c:seed() == 0) end } }' >shared/d.lua
+echo 'scenario "first" { run = function(c) c:await_leader() if c:seed() == 0 then require "b" require "d" end end }' >shared/a.lua
+gives 1 'violated  *made by a helper' run shared --seeds 1 # A file that another requires may declare scenarios too.
+has 'violated  *own steps'
 for text in 'local _ = 1' 'return { name = "x", run = function() expect(1 == 2) end }'; do
     echo "$text" >folder/idle.lua
     gives 2 'idle.lua: found neither a scenario nor a module' run folder --seeds 1
