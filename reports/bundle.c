@@ -109,6 +109,14 @@ static bool put_file(const char *to, const char *name, struct base_bytes bytes, 
     return is_good;
 }
 
+static bool copy_file(const char *path, const char *to, const char *name, FILE *sums)
+{
+    struct base_buffer text;
+    bool is_good = read_file(path, &text) && put_file(to, name, base_buffer_view(&text), sums);
+    base_buffer_release(&text);
+    return is_good;
+}
+
 static int compare_names(const void *a, const void *b)
 {
     return strcmp(*(char *const *)a, *(char *const *)b);
@@ -135,12 +143,7 @@ static bool put_results(const char *folder, const char *to, bool (*is_ours)(cons
     }
     for (size_t i = 0; i < count; i++) {
         char path[REPORT_PATH_MAX];
-        struct base_buffer text;
-        is_good = is_good && join(folder, names[i], path) && read_file(path, &text);
-        if (is_good) {
-            is_good = put_file(to, names[i], base_buffer_view(&text), sums);
-            base_buffer_release(&text);
-        }
+        is_good = is_good && join(folder, names[i], path) && copy_file(path, to, names[i], sums);
         free(names[i]);
     }
     free(names);
@@ -187,6 +190,23 @@ static bool put_scripts(sqlite3 *db, const char *to, FILE *sums)
            put_outer_modules(db, to, sums) && put_stored(db, patches, NULL, to, sums);
 }
 
+/* A run goes on after an accepted finding, so its digest depends on these files. Only a sweep stores them with its runs.
+ * Returns the first that cannot be copied, or NULL. */
+static const char *put_known_files(const struct report_command *command, const char *to, FILE *sums)
+{
+    for (size_t at = 1; at < command->count; at++) {
+        const char *path = command->words[at];
+        char place[REPORT_PATH_MAX];
+        char name[REPORT_PATH_MAX];
+        report_bundle_place(path, place);
+        bool is_file = strcmp(command->words[at - 1], "--known") == 0 && strcmp(path, "shipped") != 0;
+        if (is_file && !(join("scripts", place, name) && copy_file(path, to, name, sums))) {
+            return path;
+        }
+    }
+    return NULL;
+}
+
 static bool put_readme(const struct report_command *commands, size_t count, const char *made,
                        const char *db_path, const char *to, FILE *sums)
 {
@@ -226,22 +246,28 @@ static bool put_readme(const struct report_command *commands, size_t count, cons
     return is_good;
 }
 
-bool report_bundle_fill(const char *folder, const char *to, bool (*is_ours)(const char *name),
-                        char error[REPORT_TEXT_MAX])
+bool report_bundle_fill(const char *path, const char *folder, const char *to,
+                        bool (*is_ours)(const char *name), char error[REPORT_TEXT_MAX])
 {
-    char path[REPORT_PATH_MAX] = "";
+    const char *unread = folder ? folder : path;
     char sums_path[REPORT_PATH_MAX];
     sqlite3 *db = NULL;
     size_t count = 0;
-    (void)join(folder, "results.db", path);
     struct report_command *commands = report_commands_of(path, &count, error);
     if (!commands || !report_db_open_for_reading(path, &db, error)) {
         report_commands_free(commands, count);
         return false;
     }
+
+    const struct report_command *last = &commands[count - 1];
+    const char *refusal = NULL;
     if (report_db_has_row(db, "SELECT 1 FROM setting WHERE option = '--native'")) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: found native runs, which verify could not repeat",
-                       folder);
+        refusal = "found native runs, which verify could not repeat";
+    } else if (!folder && !report_command_is_fuzz(last)) {
+        refusal = "found a sweep's results file, expected the folder of its -o";
+    }
+    if (refusal) {
+        (void)snprintf(error, REPORT_TEXT_MAX, "%.300s: %s", unread, refusal);
         (void)sqlite3_close(db);
         report_commands_free(commands, count);
         return false;
@@ -253,10 +279,16 @@ bool report_bundle_fill(const char *folder, const char *to, bool (*is_ours)(cons
     bool is_good = sums && put_readme(commands, count, lines ? lines : made, path, to, sums) &&
                    put_scripts(db, to, sums);
     (void)sqlite3_close(db); /* Closing checkpoints the WAL before the file is copied. */
-    is_good = is_good && put_results(folder, to, is_ours, sums);
+    if (is_good && report_command_is_fuzz(last)) {
+        const char *missing = put_known_files(last, to, sums);
+        unread = missing ? missing : unread;
+        is_good = !missing && copy_file(path, to, "results.db", sums);
+    } else {
+        is_good = is_good && put_results(folder, to, is_ours, sums);
+    }
     is_good = sums && fclose(sums) == 0 && is_good;
     if (!is_good) {
-        (void)snprintf(error, REPORT_TEXT_MAX, "cannot read %.200s or cannot write %.200s", folder, to);
+        (void)snprintf(error, REPORT_TEXT_MAX, "cannot read %.200s or cannot write %.200s", unread, to);
     }
     json_decref(pretty);
     free(lines);

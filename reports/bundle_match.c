@@ -8,7 +8,10 @@
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "reports/text.h"
+#include "sim/base/affixes.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/options.h"
+#include "sim/campaign/plan.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -49,6 +52,11 @@ static struct report_command read_command(const json_t *made, const struct repor
         add_word(&command, word ? exact_word(word, last) : "");
     }
     return command;
+}
+
+bool report_command_is_fuzz(const struct report_command *command)
+{
+    return strcmp(command->words[0], "fuzz") == 0;
 }
 
 static bool is_same_command(const struct report_command *a, const struct report_command *b)
@@ -103,7 +111,8 @@ struct report_command *report_commands_of(const char *path, size_t *count, char 
     struct report_command last = last_command(db);
     for (size_t i = 0; i < json_array_size(all); i++) {
         struct report_command command = read_command(json_array_get(all, i), &last);
-        bool is_known = command.count == 0 || strcmp(command.words[0], "sweep") != 0;
+        bool is_known = command.count == 0 ||
+                        (strcmp(command.words[0], "sweep") != 0 && !report_command_is_fuzz(&command));
         for (size_t j = 0; j < *count; j++) { /* Several commits may share a command. */
             is_known = is_known || is_same_command(&commands[j], &command);
         }
@@ -124,9 +133,108 @@ struct report_command *report_commands_of(const char *path, size_t *count, char 
     (void)sqlite3_close(db);
     if (*count == 0) {
         (void)snprintf(error, REPORT_TEXT_MAX,
-                       "%.400s: found no sweep command, expected the results of faultline sweep", path);
+                       "%.400s: found another command's results, expected those of faultline sweep or fuzz",
+                       path);
     }
     return commands;
+}
+
+static bool has_word(const struct report_command *command, const char *word)
+{
+    for (size_t i = 0; i < command->count; i++) {
+        if (strcmp(command->words[i], word) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Copies the options that change a run. `verify` refuses an unknown one, so that is copied too. */
+static void add_options(struct report_command *rerun, const struct report_command *stored, bool keeps_seeds)
+{
+    for (size_t at = 1; at < stored->count; at++) {
+        const char *name = stored->words[at];
+        const struct campaign_option *option = campaign_option_named(name);
+        if (!option) {
+            if (sim_starts_with(name, "--")) {
+                add_word(rerun, name);
+            }
+            continue;
+        }
+
+        const char *value = option->takes && at + 1 < stored->count ? stored->words[++at] : NULL;
+        char place[REPORT_PATH_MAX];
+        if (value && option->id == OPTION_KNOWN) {
+            report_bundle_place(value, place);
+            value = place;
+        }
+        bool is_kept = (option->flags & (OPTION_CHANGES_RUN | OPTION_IS_TRUSTED)) ||
+                       option->id == OPTION_PARAM || (option->id == OPTION_SEEDS && keeps_seeds);
+        if (is_kept) {
+            add_word(rerun, name);
+        }
+        if (is_kept && value) {
+            add_word(rerun, value);
+        }
+    }
+}
+
+/* The row has a scenario's file and name, and a range of its runs. */
+static struct report_command rerun_of(sqlite3_stmt *row, const struct report_command *stored)
+{
+    const char *file = (const char *)sqlite3_column_text(row, 0);
+    const char *name = (const char *)sqlite3_column_text(row, 1);
+    /* Only the default campaign has these two, which the build supplies. */
+    bool is_added = strcmp(name, CAMPAIGN_FIRST_START_NAME CAMPAIGN_SAMPLE_SUFFIX) == 0 ||
+                    strcmp(name, CAMPAIGN_FIRST_BOOT_NAME) == 0;
+    /* A crash run is stored under its number, which the campaign's seeds decide. */
+    bool has_trials = sim_ends_with(name, CAMPAIGN_SAMPLE_SUFFIX) || has_word(stored, "--exhaust");
+
+    struct report_command rerun = {.count = 0};
+    add_word(&rerun, "fuzz");
+    if (!is_added) {
+        add_word(&rerun, file);
+    }
+    add_word(&rerun, "--scenario");
+    add_word(&rerun, name);
+    if (!has_trials) {
+        char seeds[48];
+        (void)snprintf(seeds, sizeof seeds, "%" PRIu64 "..%" PRIu64, report_db_number(row, 2),
+                       report_db_number(row, 3));
+        add_word(&rerun, "--seeds");
+        add_word(&rerun, seeds);
+    }
+    add_options(&rerun, stored, has_trials);
+    return rerun;
+}
+
+struct report_command *report_fuzz_reruns(const char *path, const struct report_command *stored,
+                                          size_t *count)
+{
+    /* A night's remembered seeds may lie far from its fresh ones, so a large gap begins another range. */
+    static const char ranges[] =
+        "SELECT coalesce(file, ''), coalesce(name, ''), min(seed), max(seed) FROM"
+        " (SELECT scenario, seed, total(is_apart) OVER (PARTITION BY scenario ORDER BY seed) AS part FROM"
+        "  (SELECT scenario, seed, seed - lag(seed) OVER (PARTITION BY scenario ORDER BY seed) > 100"
+        "   AS is_apart FROM run))"
+        " JOIN scenario ON id = scenario GROUP BY id, part ORDER BY id, part";
+    char error[REPORT_TEXT_MAX];
+    struct report_command *reruns = NULL;
+    sqlite3 *db = NULL;
+    sqlite3_stmt *row = NULL;
+    *count = 0;
+    if (!report_db_open_for_reading(path, &db, error)) {
+        return NULL;
+    }
+
+    (void)sqlite3_prepare_v2(db, ranges, -1, &row, NULL);
+    while (report_db_next(row)) {
+        reruns = campaign_grow(reruns, *count, sizeof reruns[0]);
+        reruns[(*count)++] = rerun_of(row, stored);
+    }
+    (void)sqlite3_finalize(row);
+    (void)sqlite3_close(db);
+    return reruns;
 }
 
 void report_commands_free(struct report_command *commands, size_t count)
@@ -181,11 +289,13 @@ static void placed(sqlite3_context *context, int count, sqlite3_value **values)
     sqlite3_result_text(context, place, -1, SQLITE_TRANSIENT);
 }
 
+/* A bundle's scripts have relative paths. An absolute one is that of a scenario which this build has supplied. */
 static const char pairing[] =
-    "CREATE TEMP TABLE theirs AS SELECT id, placed(file) AS file, name FROM again.scenario;"
-    "CREATE INDEX temp.by_name ON theirs(file, name);"
+    "CREATE TEMP TABLE theirs AS SELECT id, placed(file) AS file, name, file LIKE '/%' AS is_shipped"
+    " FROM again.scenario;"
+    "CREATE INDEX temp.by_name ON theirs(name);"
     "CREATE TEMP TABLE same AS SELECT ours.id AS old, theirs.id AS new FROM main.scenario AS ours"
-    " JOIN theirs ON theirs.file = placed(ours.file) AND theirs.name = ours.name;"
+    " JOIN theirs ON theirs.name = ours.name AND (theirs.file = placed(ours.file) OR is_shipped);"
     "CREATE TEMP TABLE pair AS SELECT old, new, ours.seed AS seed, ours.digest AS digest, theirs.digest AS "
     "now"
     " FROM same JOIN main.run AS ours ON ours.scenario = old"

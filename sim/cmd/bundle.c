@@ -3,6 +3,7 @@
 #include "reports/bundle.h"
 
 #include "reports/bundle_files.h"
+#include "sim/base/affixes.h"
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/folder.h"
 #include "sim/cmd/pack.h"
@@ -11,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static const char ending[] = ".tar.gz";
@@ -29,17 +31,26 @@ static void name_of(const char *path, char out[CMD_PATH_MAX])
     }
 }
 
-static int bundle(const char *folder, const char *output)
+/* `source` is a sweep's folder, or a fuzzer's results file. */
+static int bundle(const char *source, const char *output)
 {
+    struct stat facts;
+    const char *folder = stat(source, &facts) == 0 && S_ISREG(facts.st_mode) ? NULL : source;
+    char db_path[CMD_PATH_MAX];
+    (void)snprintf(db_path, sizeof db_path, "%s%s", source, folder ? "/results.db" : "");
+
     char default_output[CMD_PATH_MAX];
     char name[CMD_PATH_MAX];
     char temporary[CMD_PATH_MAX];
     char error[REPORT_TEXT_MAX];
-    size_t size = strlen(folder);
-    while (size > 1 && folder[size - 1] == '/') {
+    size_t size = strlen(source);
+    while (size > 1 && source[size - 1] == '/') {
         size--;
     }
-    (void)snprintf(default_output, sizeof default_output, "%.*s%s", (int)size, folder, ending);
+    if (!folder && sim_ends_with(source, ".db")) {
+        size -= strlen(".db");
+    }
+    (void)snprintf(default_output, sizeof default_output, "%.*s%s", (int)size, source, ending);
     output = output ? output : default_output;
     if (access(output, F_OK) == 0) {
         fprintf(stderr, "faultline bundle: %s: already exists; choose another name with -o\n", output);
@@ -51,15 +62,13 @@ static int bundle(const char *folder, const char *output)
     }
     name_of(output, name);
     int status = CMD_WRONG;
-    if (!report_bundle_fill(folder, temporary, cmd_folder_is_output, error)) {
+    if (!report_bundle_fill(db_path, folder, temporary, cmd_folder_is_output, error)) {
         fprintf(stderr, "faultline bundle: %s\n", error);
     } else if (!image_folder_pack(temporary, name, output)) {
         fprintf(stderr, "faultline bundle: %s: cannot be written\n", output);
         (void)remove(output);
         status = CMD_UNJUDGED;
     } else {
-        char db_path[CMD_PATH_MAX];
-        (void)snprintf(db_path, sizeof db_path, "%s/results.db", folder);
         report_bundle_summarise_files(db_path, stdout);
         printf("%s: written; reproduce its runs with faultline verify\n", output);
         status = CMD_HELD;
@@ -71,7 +80,8 @@ static int bundle(const char *folder, const char *output)
 int cmd_bundle(struct cmd_line *line)
 {
     if (line->word_count != 1 || line->words[0][0] == '\0') {
-        fprintf(stderr, "faultline bundle: found %s, expected one FOLDER written by faultline sweep -o\n",
+        fprintf(stderr,
+                "faultline bundle: found %s, expected one FOLDER of sweep -o, or one FILE of fuzz --db\n",
                 line->word_count > 1 ? "several" : "none");
         return CMD_WRONG;
     }

@@ -27,6 +27,8 @@ struct verify {
     char temporary[CMD_PATH_MAX];
     char bundle[CMD_PATH_MAX]; /* The unpacked bundle. */
     char again[CMD_PATH_MAX];  /* The output of the rerun. */
+    char earlier_db[CMD_PATH_MAX + 16];
+    char again_db[CMD_PATH_MAX + 16];
 };
 
 /* Unpacks the bundle and verifies its checksums. Prints the error and returns false on failure. */
@@ -66,10 +68,14 @@ static void add_option(struct report_command *command, const char *option, const
 static int run_again(const struct verify *verify, struct report_command *command)
 {
     char scripts[CMD_PATH_MAX];
-    add_option(command, "-o", verify->again);
+    if (report_command_is_fuzz(command)) {
+        add_option(command, "--db", verify->again_db);
+    } else {
+        add_option(command, "-o", verify->again);
+        cmd_verify_add_word(command, "--tables");
+    }
     add_option(command, "--shard", verify->sample);
     add_option(command, "--jobs", verify->jobs);
-    cmd_verify_add_word(command, "--tables");
     cmd_verify_add_word(command, "-q");
     (void)snprintf(scripts, sizeof scripts, "%.4000s/scripts", verify->bundle);
     return cmd_pack_run(scripts, (int)command->count, command->words);
@@ -98,14 +104,15 @@ static unsigned compare_tables(const struct verify *verify)
     return differing;
 }
 
-static int print_result(const struct verify *verify, const struct report_match *match, unsigned tables)
+static int print_result(const struct verify *verify, const struct report_match *match, bool has_tables,
+                        unsigned tables)
 {
     printf("%" PRIu64 " of %" PRIu64 " runs were repeated: %" PRIu64 " matched", match->again, match->all,
            match->same);
     if (match->same < match->again) {
         printf(", %" PRIu64 " did not", match->again - match->same);
     }
-    printf("%s\n", verify->sample ? "" : tables == 0 ? "; all tables matched" : "");
+    printf("%s\n", has_tables && tables == 0 ? "; all tables matched" : "");
     if (match->again == 0 || (!verify->sample && match->again < match->all)) {
         fprintf(stderr, "faultline verify: some runs%s could not be repeated\n",
                 verify->sample ? " of the sample" : "");
@@ -133,44 +140,80 @@ static void print_builds(const char *db_path)
     }
 }
 
-static int run_all(const struct verify *verify, const char *path)
+/* Each command continues the folder of the one before. Returns false if they could not run. */
+static bool repeat_sweep(const struct verify *verify, struct report_command *commands, size_t count,
+                         struct report_match *match, char error[REPORT_TEXT_MAX])
 {
-    char error[REPORT_TEXT_MAX];
-    char earlier[CMD_PATH_MAX + 16];
-    char again[CMD_PATH_MAX + 16];
+    for (size_t i = 0; i < count; i++) {
+        if (run_again(verify, &commands[i]) == CMD_WRONG) {
+            return false;
+        }
+    }
+    return report_bundle_compare(verify->earlier_db, verify->again_db, match, stdout, error);
+}
+
+/* Each command runs one scenario, which need not use every --param. So its stored runs count, and not its status. */
+static bool repeat_fuzz(const struct verify *verify, struct report_command *commands, size_t count,
+                        struct report_match *match, char error[REPORT_TEXT_MAX])
+{
+    (void)mkdir(verify->again, 0777);
+    for (size_t i = 0; i < count; i++) {
+        struct report_match own = {0};
+        (void)remove(verify->again_db);
+        (void)run_again(verify, &commands[i]);
+        if (access(verify->again_db, F_OK) != 0 ||
+            !report_bundle_compare(verify->earlier_db, verify->again_db, &own, stdout, error)) {
+            return false;
+        }
+        *match = (struct report_match){own.all, match->again + own.again, match->same + own.same};
+    }
+    return true;
+}
+
+static int run_all(struct verify *verify, const char *path)
+{
+    char error[REPORT_TEXT_MAX] = "";
+    const char *earlier = verify->earlier_db;
     size_t count = 0;
-    (void)snprintf(earlier, sizeof earlier, "%s/results.db", verify->bundle);
-    (void)snprintf(again, sizeof again, "%s/results.db", verify->again);
+    (void)snprintf(verify->earlier_db, sizeof verify->earlier_db, "%s/results.db", verify->bundle);
+    (void)snprintf(verify->again_db, sizeof verify->again_db, "%s/results.db", verify->again);
     struct report_command *commands = report_commands_of(earlier, &count, error);
     if (!commands) {
         fprintf(stderr, "faultline verify: %s: %s\n", path, error);
         return CMD_WRONG;
     }
-    struct report_command *checked = sim_allocate(count * sizeof *checked);
+
+    bool is_fuzz = report_command_is_fuzz(&commands[count - 1]);
+    if (is_fuzz) {
+        struct report_command *stored = commands;
+        size_t stored_count = count;
+        commands = report_fuzz_reruns(earlier, &stored[stored_count - 1], &count);
+        report_commands_free(stored, stored_count);
+    }
+
+    struct report_command *checked = sim_allocate((count + 1) * sizeof *checked);
     bool is_safe = true;
     for (size_t i = 0; i < count && is_safe; i++) {
         is_safe = cmd_verify_command(&commands[i], &verify->plan.options, &checked[i]);
     }
     cmd_folder_trust_runs();
-    int status = is_safe ? CMD_HELD : CMD_WRONG;
-    for (size_t i = 0; i < count && status != CMD_WRONG; i++) {
-        status = run_again(verify, &checked[i]);
-    }
+    struct report_match match = {0};
+    bool has_run = is_safe && (is_fuzz ? repeat_fuzz : repeat_sweep)(verify, checked, count, &match, error);
     report_commands_free(checked, count);
     report_commands_free(commands, count);
     if (!is_safe) {
         return CMD_WRONG;
     }
-    struct report_match match = {0};
-    if (status == CMD_WRONG || !report_bundle_compare(earlier, again, &match, stdout, error)) {
-        fprintf(stderr, "faultline verify: %s: could not be rerun%s%s\n", path,
-                status == CMD_WRONG ? "" : ": ", status == CMD_WRONG ? "" : error);
+    if (!has_run) {
+        fprintf(stderr, "faultline verify: %s: could not be rerun%s%s\n", path, error[0] ? ": " : "", error);
         if (has_other_patch(earlier)) { /* The scripts may use an option that the patch adds. */
             print_builds(earlier);
         }
         return CMD_UNJUDGED;
     }
-    status = print_result(verify, &match, verify->sample ? 0 : compare_tables(verify));
+
+    bool compares_tables = !verify->sample && !is_fuzz;
+    int status = print_result(verify, &match, compares_tables, compares_tables ? compare_tables(verify) : 0);
     if (status == CMD_VIOLATED || (status != CMD_HELD && has_other_patch(earlier))) {
         print_builds(earlier);
     }

@@ -104,7 +104,7 @@ bool cmd_verify_command(const struct report_command *stored, const struct campai
 {
     bool is_added[OPTION_COUNT] = {false};
     size_t at = 1;
-    cmd_verify_add_word(out, "sweep");
+    cmd_verify_add_word(out, report_command_is_fuzz(stored) ? "fuzz" : "sweep");
     for (; at < stored->count && strncmp(stored->words[at], "--", 2) != 0; at++) {
         char path[REPORT_PATH_MAX + 2] = "./";
         report_bundle_place(stored->words[at], path + 2);

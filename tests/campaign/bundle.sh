@@ -46,4 +46,37 @@ ends_saying 2 "expected a bundle" verify "$here/grid.lua"
 ends_saying 2 "expected a bundle" verify nothing.tar.gz
 tar -czPf escaping.tar.gz --transform 's|^|paper/../|' paper.tar.gz
 ends_saying 2 "found no readable archive" verify escaping.tar.gz
+
+test_case "a fuzzer's runs are repeated wherever its campaign ended, with its accepted findings"
+mkdir fuzzing
+cd fuzzing
+cat >own.lua <<'LUA'
+for _, name in ipairs { "first", "second" } do
+  fuzzer(name) { cluster = { members = 1 }, steps = { put = function(run, m)
+    run.client(m):put("k", name)
+    expect(run.c:seed() ~= 4, "accepted")
+    expect(run.c:seed() ~= 6 or name == "first", "new")
+  end } }
+end
+LUA
+echo 'expect: *accepted*' >known.txt
+gives 1 '(8 runs, 2 with known' fuzz own.lua --seeds 3..1000 --fail-fast --known known.txt --param duration=3 --jobs 1 --db night.db
+mv known.txt away.txt
+gives 2 'cannot read known.txt' bundle night.db
+mv away.txt known.txt
+gives 0 '^night.tar.gz: written' bundle night.db
+rm own.lua known.txt
+gives 0 '^8 of 8 runs were repeated: 8 matched$' verify night.tar.gz --jobs 1
+
+test_case "a fuzzer's run that differs is named"
+tar -xzf night.tar.gz
+sqlite3 night/results.db "UPDATE run SET digest = 'other' WHERE seed = 5 AND scenario = 2"
+(cd night && sed -i "s/^.*  results.db/$(sha256sum <results.db | cut -c 1-64)  results.db/" SHA256SUMS)
+gives 1 '^differs: "second" seed 5: digest other' verify night --jobs 1
+
+test_case "a sweep needs its folder, and a campaign of run is refused"
+gives 2 "found a sweep's results file" bundle ../two/again/results.db -o sweep.tar.gz
+runs 0 '1 held' 'expect(c:await_leader())'
+gives 0 '1 held' run case.lua --seeds 1 --db run.db
+gives 2 'expected those of faultline sweep or fuzz' bundle run.db
 finish

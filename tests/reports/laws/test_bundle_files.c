@@ -72,7 +72,7 @@ static bool fill(const char *blocked, size_t limit_bytes)
     }
 
     host_files_limit(limit_bytes);
-    bool is_filled = report_bundle_fill("sweep", bundle, is_table, error);
+    bool is_filled = report_bundle_fill("sweep/results.db", "sweep", bundle, is_table, error);
     host_files_limit(SIZE_MAX);
     return is_filled;
 }
