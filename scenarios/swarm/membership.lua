@@ -25,8 +25,8 @@ declare_param("compactions", {})
 audits.declare()
 
 scenario "swarm: membership of a server" {
-  tags = { "swarm", "adapts-to-server", "former-scenario:swarm: server with a driver",
-    "former-file:scenarios/swarm/drivers.lua" },
+  tags = { "swarm", "short", ("first-pass:%d/%d"):format(#order, #order), "adapts-to-server",
+    "former-scenario:swarm: server with a driver", "former-file:scenarios/swarm/drivers.lua" },
   seeds = SEED_COUNT, seeds_per_boot = SEED_COUNT, limit = 120*min,
   needs = { "replication", "failover" }, cluster = world.cluster, network = world.network,
   run = function(c)

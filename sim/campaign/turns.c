@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 enum rank { RANK_TRIALS, RANK_SHORT, RANK_OTHER, RANK_FIRST_START, RANK_COUNT };
-enum { SHORT_TURNS = 16, TRIALS_PER_TURN = 8, SEEDS_PER_FIRST_START = 4 };
+enum { SHORT_TURNS = 16, SEEDS_PER_FIRST_START = 4 };
 /* A scenario with the tag "late" has a costly boot, which must not delay quick findings. It waits until the fuzzer for
  * drivers has had three boots, which include both sizes of a cluster. */
 enum { LATE_ROUNDS = 2 };
@@ -40,8 +40,14 @@ struct pace {
     uint64_t first, second, later;
 };
 
-/* How many of the unit's first tasks in this shard belong to a first pass. */
-static uint64_t first_pass_task_count(const struct campaign_plan *plan, const struct campaign_unit *unit)
+/* --- the order of one unit's seeds --- */
+
+/* Of every `period` seeds, the first `length` give each case one turn. Both are 0 for a scenario without that tag. */
+struct pass {
+    uint64_t length, period;
+};
+
+static struct pass pass_of(const struct campaign_unit *unit)
 {
     for (const char *const *tag = unit->scenario->tags; tag && *tag; tag++) {
         const char *text = sim_after_prefix(*tag, CAMPAIGN_FIRST_PASS_TAG);
@@ -50,32 +56,100 @@ static uint64_t first_pass_task_count(const struct campaign_plan *plan, const st
         }
 
         char *end = NULL;
-        uint64_t length = strtoull(text, &end, 10);
-        uint64_t period = 0;
+        struct pass pass = {.length = strtoull(text, &end, 10)};
         if (*end == '/') {
-            period = strtoull(end + 1, NULL, 10);
+            pass.period = strtoull(end + 1, NULL, 10);
         }
-        if (period == 0 || length > period || unit->seed_first > UINT64_MAX - period) {
-            return 0;
-        }
-
-        uint64_t offset = campaign_block_offset(period, unit->seed_first);
-        if (offset < length) {
-            return campaign_shard_count_before(plan, unit, unit->seed_first + length - offset);
+        bool is_valid = pass.length > 0 && pass.length <= pass.period && pass.period <= UINT32_MAX;
+        if (is_valid && unit->seed_first <= UINT64_MAX - 2 * pass.period) {
+            return pass;
         }
     }
-    return 0;
+    return (struct pass){0};
 }
+
+/* A range that begins inside a period runs in three stretches, so that its first tasks are a pass all the same:
+ *
+ *     seeds 705..830       705 ─── third ─── 730 | 731 ─── second ─── 800 | 801 ─── first ─── 830
+ *     their pass of 40                             731 ─ 740                801 ───────────── 830
+ *
+ * The fields count the unit's tasks in this shard, in the order of their seeds. */
+struct stretches {
+    uint64_t first, second; /* Where those two begin. The third begins at 0. */
+    uint64_t end;
+    uint64_t pass_count;
+};
+
+static uint64_t count_before(const struct campaign_plan *plan, const struct campaign_unit *unit,
+                             uint64_t seed)
+{
+    if (seed > unit->seed_last) {
+        return campaign_unit_task_count(plan, unit);
+    }
+    return seed <= unit->seed_first ? 0 : campaign_shard_count_before(plan, unit, seed);
+}
+
+static struct stretches stretches_of(const struct campaign_plan *plan, const struct campaign_unit *unit)
+{
+    const struct pass pass = pass_of(unit);
+    struct stretches stretches = {.end = campaign_unit_task_count(plan, unit)};
+    if (pass.length == pass.period || unit->seed_first == 0) {
+        return stretches;
+    }
+
+    uint64_t own_start = unit->seed_first - campaign_block_offset(pass.period, unit->seed_first);
+    uint64_t next_start = own_start + pass.period;
+    uint64_t own_pass_count = count_before(plan, unit, own_start + pass.length);
+    if (own_start == unit->seed_first || next_start > unit->seed_last) {
+        stretches.pass_count = own_pass_count;
+        return stretches;
+    }
+
+    stretches.first = count_before(plan, unit, next_start);
+    stretches.pass_count = count_before(plan, unit, next_start + pass.length) - stretches.first;
+    if (unit->seed_last < next_start + pass.length - 1) {
+        stretches.second = count_before(plan, unit, unit->seed_last + 1 - pass.period);
+        stretches.pass_count += own_pass_count - stretches.second;
+    }
+    return stretches;
+}
+
+/* Returns where in the order of the seeds the unit's `nth` task is. */
+static uint64_t seed_place_of(const struct stretches *stretches, uint64_t nth)
+{
+    if (nth < stretches->end - stretches->first) {
+        return stretches->first + nth;
+    }
+    nth -= stretches->end - stretches->first;
+    if (nth < stretches->first - stretches->second) {
+        return stretches->second + nth;
+    }
+    return nth - (stretches->first - stretches->second);
+}
+
+/* The inverse. */
+static uint64_t task_place_of(const struct stretches *stretches, uint64_t nth)
+{
+    if (nth >= stretches->first) {
+        return nth - stretches->first;
+    }
+    if (nth >= stretches->second) {
+        return stretches->end - stretches->first + nth - stretches->second;
+    }
+    return stretches->end - stretches->second + nth;
+}
+
+/* --- rounds --- */
 
 static struct pace pace_of(const struct campaign_plan *plan, const struct campaign_unit *unit)
 {
     /* All trials at once could leave no time for the seeds, above all if each trial boots a server's cluster. */
     if (unit->scenario->exhaust) {
-        struct pace pace = {UINT32_MAX, TRIALS_PER_TURN, TRIALS_PER_TURN};
+        struct pace pace = {UINT32_MAX, CAMPAIGN_TRIALS_PER_TURN, CAMPAIGN_TRIALS_PER_TURN};
         const struct script_scenario *fuzzer = plan->units[0].scenario;
         if (has_fuzzer(plan)) {
             uint64_t count = fuzzer->seeds_per_boot / SEEDS_PER_FIRST_START;
-            pace.first = TRIALS_PER_TURN;
+            pace.first = CAMPAIGN_TRIALS_PER_TURN;
             pace.second = pace.later = count > 0 ? count : 1;
         }
         if (plan->has_deadline) {
@@ -84,14 +158,19 @@ static struct pace pace_of(const struct campaign_plan *plan, const struct campai
         return pace;
     }
 
+    const struct pass pass = pass_of(unit);
+    if (pass.length > 0 && pass.length == pass.period) { /* Any so many seeds have each case once. */
+        return (struct pace){pass.length, pass.length, pass.length};
+    }
+
+    const struct stretches stretches = stretches_of(plan, unit);
     uint64_t boot = unit->scenario->seeds_per_boot > 1 ? unit->scenario->seeds_per_boot : 1;
-    uint64_t rest_of_boot = boot - campaign_block_offset(boot, campaign_shard_seed(plan, unit, 0));
+    uint64_t rest_of_boot =
+        boot - campaign_block_offset(boot, campaign_shard_seed(plan, unit, stretches.first));
     uint64_t turn = rank_of(plan, unit) == RANK_SHORT ? SHORT_TURNS * boot : boot;
     struct pace pace = {rest_of_boot, turn, turn};
-
-    uint64_t pass = first_pass_task_count(plan, unit);
-    if (pass > pace.first + pace.second) {
-        pace.second = pass - pace.first;
+    if (stretches.pass_count > pace.first + pace.second) {
+        pace.second = stretches.pass_count - pace.first;
     }
     return pace;
 }
@@ -148,7 +227,8 @@ struct campaign_place campaign_turns_place(const struct campaign_plan *plan, uin
             uint64_t before = unit_tasks_before(plan, unit, round);
             uint64_t count = unit_tasks_before(plan, unit, round + 1) - before;
             if (rest < count) {
-                return (struct campaign_place){unit, before + rest};
+                const struct stretches stretches = stretches_of(plan, &plan->units[unit]);
+                return (struct campaign_place){unit, seed_place_of(&stretches, before + rest)};
             }
             rest -= count;
         }
@@ -158,6 +238,9 @@ struct campaign_place campaign_turns_place(const struct campaign_plan *plan, uin
 
 uint64_t campaign_turns_task(const struct campaign_plan *plan, struct campaign_place place)
 {
+    const struct stretches stretches = stretches_of(plan, &plan->units[place.unit]);
+    place.nth = task_place_of(&stretches, place.nth);
+
     enum rank own_rank = rank_of(plan, &plan->units[place.unit]);
     struct pace pace = pace_of(plan, &plan->units[place.unit]);
     uint64_t round = first_round_of(&plan->units[place.unit]);

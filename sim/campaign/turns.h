@@ -3,14 +3,19 @@
  * A round has the sampled trials of --exhaust, then the scenarios with the tag "short", then the others. Beside a fuzzer,
  * the trials come last. A turn is one boot's seeds.
  * From the second round on, a short scenario has several turns at once, to get its share of the time.
- * A scenario with a first pass finishes that in the second round. */
+ *
+ * The law of a scenario with a first pass: each of the pass's cases that a range of seeds contains has a turn before any has
+ * a second, wherever the range begins. The scenario finishes that pass in the second round. If the pass is its whole
+ * period, each round has one pass. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TURNS_H
 #define SIM_CAMPAIGN_TURNS_H
 
 #include "sim/campaign/plan.h"
 
-/* The `nth` task of a unit in this shard, from 0. */
+enum { CAMPAIGN_TRIALS_PER_TURN = 8 };
+
+/* The `nth` task of a unit in this shard, from 0, in the order of their seeds. */
 struct campaign_place {
     size_t unit;
     uint64_t nth;
