@@ -1,6 +1,6 @@
 /* A fault at a random time hardly ever falls between two disk operations. So `fuzz` begins with a sample of the trials
- * of --exhaust: at the steps of the applications that it fuzzes, or at those of a server's first start. The trials
- * come in their usual order, one of each group of steps first. Each sample is a further unit of the plan. */
+ * of --exhaust: at the steps of the applications that it fuzzes, or at those of a server's first start. Each sample
+ * is a further unit of the plan. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/sharding.h"
@@ -101,6 +101,9 @@ static void maybe_add_sample(struct campaign_plan *plan, struct exhaust_job job,
     }
 
     name_sample(job.scenario, job.plan);
+    if (!job.has_only_fuzzed_apps) { /* A first start has hundreds of trials, and a minute runs a few. */
+        exhaust_plan_spread(job.plan, CAMPAIGN_TRIALS_PER_TURN);
+    }
     unit.seed_first = 2; /* Trial 1 is the run without a fault, which has just been listed. */
     if (unit.seed_last > 1 + trial_count) {
         unit.seed_last = 1 + trial_count;

@@ -37,6 +37,24 @@ struct cover {
     uint32_t moment_count;
 };
 
+/* A crash has SIM_KEEP_RANDOM, and leaves what SIM_KEEP_ALL does. */
+static uint64_t disk_left_by(const struct moment *moment, uint32_t keep, enum sim_disk_tear tear)
+{
+    if (!moment->state) { /* The fault kills nothing. */
+        return 0;
+    }
+
+    const struct sim_disk_version *disk = &moment->state->disk;
+    bool is_synced = disk->unsynced_names + disk->unsynced_writes == 0;
+    if (keep == SIM_KEEP_NONE || (is_synced && tear == SIM_TEAR_NONE)) {
+        return disk->durable;
+    }
+    if (keep == SIM_KEEP_NAMES) {
+        return base_hash_u64(disk->durable, disk->names);
+    }
+    return base_hash_u64(base_hash_u64(disk->cached, keep == SIM_KEEP_ALL ? SIM_KEEP_RANDOM : keep), tear);
+}
+
 static void add(const struct cover *cover, const struct moment *moment, uint32_t keep, uint32_t first,
                 uint32_t last)
 {
@@ -60,6 +78,7 @@ static void add(const struct cover *cover, const struct moment *moment, uint32_t
                                                   .step = moment->next,
                                                   .first = first,
                                                   .last = last,
+                                                  .disk = disk_left_by(moment, keep, cover->tear),
                                                   .event = source->level > 0 ? source->event : step->event},
                            text);
 }
@@ -300,6 +319,61 @@ void exhaust_plan_order(struct exhaust_plan *plan, uint32_t first)
     qsort(all, count, sizeof *all, compare_ranks);
     for (uint32_t i = 0; i < count; i++) {
         plan->trials[first + i] = all[i].trial;
+    }
+    free(all);
+}
+
+/* Sorting 0 to 7 by this gives 0, 4, 2, 6, 1, 5, 3, 7, of which every start is spread evenly. */
+static uint32_t reverse_bits(uint32_t number)
+{
+    uint32_t reversed = 0;
+    for (uint32_t bit = 0; bit < 32; bit++) {
+        reversed |= (number >> bit & 1) << (31 - bit);
+    }
+    return reversed;
+}
+
+void exhaust_plan_spread(struct exhaust_plan *plan, uint32_t first_count)
+{
+    enum tier { NEW_STATE_AND_GROUP, NEW_STATE, SEEN_STATE, TIER_COUNT };
+    assert(plan->listing_count == 1 && plan->trials[0].level == 0);
+    struct exhaust_trial *trials = plan->trials + 1;
+    uint32_t count = plan->trial_count - 1;
+    struct ranked *all = sim_allocate((count + 1) * sizeof *all);
+    for (uint32_t i = 0; i < count; i++) {
+        all[i] = (struct ranked){{trials[i].disk, i}, trials[i]};
+    }
+    qsort(all, count, sizeof *all, compare_ranks);
+
+    for (uint32_t i = 0; i < count; i++) {
+        enum tier tier = all[i].trial.is_first_of_group ? NEW_STATE_AND_GROUP : NEW_STATE;
+        if (i > 0 && all[i].trial.disk == all[i - 1].trial.disk) {
+            tier = SEEN_STATE;
+        }
+        all[i].keys[0] = tier;
+    }
+    qsort(all, count, sizeof *all,
+          compare_ranks); /* Within a tier, the trials follow simulated time again. */
+
+    uint32_t tier_counts[TIER_COUNT] = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        all[i].keys[1] = reverse_bits(tier_counts[all[i].keys[0]]++);
+    }
+    qsort(all, count, sizeof *all, compare_ranks);
+
+    const struct sim_step *steps = plan->listings[0].steps;
+    const struct exhaust_trial *earliest = &all[0].trial;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct exhaust_trial *trial = &all[i].trial;
+        bool covers_earliest =
+            trial->first <= earliest->step && earliest->step <= trial->last &&
+            exhaust_is_same_track(trial->kind, &steps[trial->step], &steps[earliest->step]);
+        all[i].keys[0] = i >= first_count && !covers_earliest;
+        all[i].keys[1] = i;
+    }
+    qsort(all, count, sizeof *all, compare_ranks);
+    for (uint32_t i = 0; i < count; i++) {
+        trials[i] = all[i].trial;
     }
     free(all);
 }

@@ -52,4 +52,16 @@ function d.start(m) if not read_file("/data/id") then exec { "sh", "-c", "echo 1
 function d.ready(m) return read_file("/data/id") ~= "" and tcp(m, 80) end
 return d' >d.lua
 gives 1 'violated  *a cluster starts, with a crash at a step' fuzz --server d.lua --seeds 10 --jobs 1
+
+test_case "a few crash runs are spread over a long first start"
+echo 'local d = require "quorum_driver"; local start = d.start
+d.programs[2], d.cluster = "sh", { members = 1 }
+function d.start(m)
+  m.is_spoilt = read_file("/data/o") and not read_file("/data/u")
+  exec { "sh", "-c", "for n in g h i j k l m n o p q r s t u v; do echo >/data/$n; done" }
+  return start(m)
+end
+function d.ready(m) return not m.is_spoilt and tcp(m, 80) end
+return d' >d.lua
+gives 1 'violated  *a cluster starts, with a crash at a step' fuzz --server d.lua --seeds 10 --jobs 1 --filter 'with a crash'
 finish
