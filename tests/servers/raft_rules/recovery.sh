@@ -21,6 +21,14 @@ has 'synced its file "log", which was still there.*received that entry again'
 lacks 'not durable'
 on_log 0 '1 held' '' run refilled.lua
 
+test_case "a broken rule ends the run soon, unless a --known file may name its harm"
+sed 's/^end }$/  sleep(100*s)\nend }/' refilled.lua >long.lua
+on_log 1 '^persisted: entries forgotten' torn_tail_kept run long.lua --db soon.db
+echo 'history: anything' >known.txt
+on_log 1 '^persisted: entries forgotten' torn_tail_kept run long.lua --db whole.db --known known.txt
+is 'runs that end early' 1 "$(sqlite3 soon.db 'SELECT count(*) FROM runs WHERE simulated_s < broken_at_s + 70')"
+is 'runs that go on' 1 "$(sqlite3 whole.db 'SELECT count(*) FROM runs WHERE simulated_s > broken_at_s + 100')"
+
 test_case "a cause names the step that lost synced entries"
 on_log 1 'synced its file "log", but had removed it' truncation_rewrites run truncation.lua
 on_log 1 'Its recovery skips or removes entries' torn_tail_kept run torn_tail.lua

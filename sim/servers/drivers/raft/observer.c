@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/finding/broken_rule.h"
 #include "sim/servers/server/syncs/syncs.h"
+#include "sim/world/ending/ending.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -137,6 +138,8 @@ static void see_sent(void *context, const struct server_peer_message *message, v
         observer->members[message->from].connections[message->to] = message->connection;
     }
     driver_show_status(observer, message->from);
+    check_shown_report_if_due(driver_rules_of(observer), own->sent.moment,
+                              sim_ending_has_healed(observer->run->world));
 }
 
 static void see_arrival(void *context, const void *memory)

@@ -4,6 +4,7 @@
 
 #include "sim/base/text.h"
 #include "sim/check/finding/broken_rule.h"
+#include "sim/check/signature.h"
 #include "sim/check/state.h"
 
 #include <stdarg.h>
@@ -295,5 +296,33 @@ void check_shown_report(struct check_rules *rules)
     }
     if (run->options.reports_findings && run->excuse) {
         check_limit(rules->check, CHECK_LIMIT_EVIDENCE, CHECK_SHOWN_CHECKERS, "%s", run->excuse);
+    }
+}
+
+/* Harm that follows soon is the better finding, and later messages may tell two rules apart. The wait is counted in messages,
+ * since they cost the time, and a broken server often floods its peers. A scenario or a --known file may name the harm, and then
+ * waits for it to the end. */
+void check_shown_report_if_due(struct check_rules *rules, uint64_t moment, bool is_healed)
+{
+    /* A message has two moments: its departure and its arrival. The final checks often show the harm, so they get longer. */
+    const uint64_t grace_moments = is_healed ? 20000 : 4000;
+    const struct shown_run *run = rules->shown;
+    struct check *check = rules->check;
+    bool may_name_harm =
+        check->options.shown != 0 || (check->options.known && check->options.known->count > 0);
+    if (!run->options.reports_findings || may_name_harm || check_first(check)) {
+        return;
+    }
+
+    for (uint32_t slot = 0; slot < run->breach_count; slot++) {
+        const struct check_breach *breach = run->breaches[slot];
+        enum check_judge checker = table[breach->rule].checker;
+        bool is_finding = breach->is_certain && (check->plan.running >> checker & 1) != 0 &&
+                          !(check->options.is_lossy && checker == CHECK_PERSISTED);
+        if (is_finding && moment >= breach->at.moment + grace_moments) {
+            check_shown_report(rules);
+            check_deferred_conclude(check);
+            return;
+        }
     }
 }
