@@ -5,12 +5,10 @@
 -- Most mistakes in a deployment show only in that outage, so no seed goes without it. For a manifest, pods.lua
 -- replaces the run.
 local audits = require "audits"
-local check_effective = require "effective"
+local choices = require "choices"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
-local names = require "names"
 local new_value = require "programs.new_value"
-local subset = require "subset"
 
 local kinds = faults.kinds
 local START_LIMIT, JOB_LIMIT, JITTER_MS = 30*s, 300*s, 30
@@ -107,11 +105,11 @@ end
 ---@return string[] requested by --faults; each is injected at least once
 ---@return string ending
 local function draw_faults(project, product)
-  local requested = names.requested_faults(kinds) or {}
+  local requested = choices.requested_faults(kinds) or {}
   if project.faults == "none" then return {}, {}, "none" end
   local c, by_name = project.c, { requested = true }
   local usual = faults.tolerated(c, { "recreate", "blackout", table.unpack(product.faults) })
-  local chosen, is_drawn = subset("faults", usual, 7, kinds)
+  local chosen, is_drawn = choices.subset("faults", usual, 7, kinds)
   table.move(requested, 1, #requested, #chosen + 1, chosen)
   local endings = is_drawn and faults.tolerated(c, { "blackout", "redeploy" }) or {}
   local ending = param("ending", #endings > 0 and choose(endings) or "none")
@@ -185,7 +183,7 @@ return function(product)
       c:end_boot()
 
       local chosen, requested, ending = draw_faults(project, product)
-      check_effective(#c, {})
+      choices.check_faults(#c, {})
       local swarm = faults.begin(c, {
         cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = network, fault_scale = E,
         kinds = chosen, has_pinned_faults = true, points = product.points,
@@ -205,7 +203,7 @@ return function(product)
     end,
   }
   if not has_pods then
-    names.declare_faults(kinds) -- This refuses all others, so pods.lua does it after adding its own.
+    choices.declare_faults(kinds) -- This refuses all others, so pods.lua does it after adding its own.
     return scenario
   end
   local shared = { as_task = as_task, await_service = await_service, insert = insert, outage = outage }

@@ -7,12 +7,11 @@ require "programs.host_faults" -- This module comes first, because disk_errors.l
 local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
 local chains = require "programs.chains"
-local check_effective = require "effective"
+local choices = require "choices"
 local compaction_requests = require "programs.compaction_requests"
 local degradations = require "programs.degradations"
 local disk_errors = require "programs.disk_errors"
 local disk_names = require "programs.disk_names"
-local evenly = require "programs.evenly"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local general = require "workloads.general"
@@ -20,9 +19,7 @@ local handovers = require "programs.handovers"
 local interleavings = require "programs.interleavings"
 local lease_rounds = require "programs.lease_rounds"
 local leases = require "workloads.leases"
-local lengths = require "lengths"
 local limit_livelock = require "programs.livelock"
-local names = require "names"
 local new_value = require "programs.new_value"
 local operator = require "programs.operator"
 local rare_points = require "programs.rare_points"
@@ -31,7 +28,6 @@ local repeated_election = require "programs.repeated_election"
 local sequences = require "programs.sequences"
 local setup = require "sequences.setup"
 local shared = require "programs.faults"
-local subset = require "subset"
 local tour = require "programs.tour"
 local turns = require "programs.turns"
 
@@ -131,7 +127,7 @@ local WORKLOADS = offered(offers("registers") and { "registers", "inserts" } or 
   swaps = "cas", leases = "leases", transactions = "transactions", logs = "logs", sets = "sets", queues = "queues",
 })
 for name, start in pairs(general) do workloads[name] = start end
-local are_workloads_named = declare_param("workloads", { values = names.keys(workloads), list = true })
+local are_workloads_named = declare_param("workloads", { values = choices.keys(workloads), list = true })
 
 local step_count = 0
 
@@ -158,7 +154,7 @@ end
 ---@param chosen? string[] default: a few of them
 local function start_workloads(swarm, chosen)
   local c = swarm.c
-  for _, name in ipairs(chosen or #WORKLOADS > 0 and subset("workloads", WORKLOADS, 3, workloads) or {}) do
+  for _, name in ipairs(chosen or #WORKLOADS > 0 and choices.subset("workloads", WORKLOADS, 3, workloads) or {}) do
     if general[name] then general[name](swarm) end
     for i = 0, general[name] and -1 or math.max(#c, 3) - 1 do start_client(swarm, name, c[i % #c + 1]) end
   end
@@ -172,21 +168,16 @@ end
 
 if recoveries.declare() == "compaction" then return require "programs.snapshots" () end
 
-local is_short, has_short = lengths.draw("ssLssLs", { "recovery" }) -- Long seeds get about half of the cost.
+local requested, are_pinned = choices.pinned_faults(faults.kinds)
+local has_activity = choices.first_given { "recovery", table.unpack(choices.ACTIVITIES) } or are_pinned
+local is_short, has_short = choices.length("ssLssLs", has_activity) -- Long seeds get about half of the cost.
 local SHORT_DURATION = 5 -- Election timeouts of random faults.
 
-local requested, are_pinned = shared.request()
 -- A user who tunes the sequences or the random faults wants them in every seed.
 local is_tuned = sequences.declare() or are_pinned
-local ENDINGS = { "none", "restart", "idle_restart", "restore", "force_new_cluster" }
-if declare_param("ending", { values = ENDINGS }) then is_tuned = true end
-for _, name in ipairs { "duration", "triggered", "chains" } do
-  if declare_param(name, {}) then is_tuned = true end
-end
-declare_param("lasting_holds", {})
-declare_param("rounds", {})
-declare_param("compactions", {})
-declare_param("tour", {})
+  or choices.first_given { "ending", "duration", "triggered", "chains" }
+declare_param("ending", { values = { "none", "restart", "idle_restart", "restore", "force_new_cluster" } })
+choices.first_given { "lasting_holds", "compactions", "tour" }
 local are_lease_rounds_named = declare_param("lease_rounds", {}) == "true"
 local are_handovers_named = declare_param("handovers", {}) == "true"
 local are_turns_declined = declare_param("turns", {}) == "false"
@@ -206,7 +197,7 @@ local BESIDE_TURNS = { "interrupted_vote", "leader_churn", "partial_partition", 
 ---@return string[]
 local function draw_sequences(swarm, slot, has_turns)
   if #swarm.c == 1 then return {} end
-  local all = names.keys(sequences.all)
+  local all = choices.keys(sequences.all)
   if are_pinned or not offers("crash") then all = sequences.restrict(swarm, are_pinned and swarm.world.kinds or nil) end
   for place = has_turns and #all or 0, 1, -1 do
     if not setup.has(BESIDE_TURNS, all[place]) then table.remove(all, place) end
@@ -260,16 +251,16 @@ end
 local names_model = disk_names.draw()
 local members = param("members", draw_members())
 -- Computation takes no time, so only a fast network lets a client overtake a delayed thread.
-local latency = evenly("latency", { 200*us, 1*ms, 10*ms })
+local latency = choices.evenly("latency", { 200*us, 1*ms, 10*ms })
 -- A connection carries one buffer per round trip, and a new member may have to copy a whole database.
 local smallest_buffer = latency > 1*ms and 32*KiB or 4*KiB
 local world = {
   cluster = {
     members = members > 0 and members or nil,
-    snapshot_entries = evenly("snapshot_entries", { 20, 10000 }),
-    thread_delay = evenly("thread_delay", { 0, 1*ms, 10*ms }),
-    tcp_split = evenly("tcp_split", { 0, 0.02, 0.3 }),
-    socket_buffer = evenly("socket_buffer", has_data and { 1*MiB } or { smallest_buffer, 64*KiB, 1*MiB }),
+    snapshot_entries = choices.evenly("snapshot_entries", { 20, 10000 }),
+    thread_delay = choices.evenly("thread_delay", { 0, 1*ms, 10*ms }),
+    tcp_split = choices.evenly("tcp_split", { 0, 0.02, 0.3 }),
+    socket_buffer = choices.evenly("socket_buffer", has_data and { 1*MiB } or { smallest_buffer, 64*KiB, 1*MiB }),
     ordered_names = names_model.is_ordered,
     linux_names = names_model.is_linux or nil,
   },
@@ -324,10 +315,10 @@ end
 
 ---@param c faultline.cluster
 local function run_after_boot(c)
-  world.kinds = subset("faults", list_faults(c), 7, faults.kinds, requested)
+  world.kinds = choices.subset("faults", list_faults(c), 7, faults.kinds, requested)
   world.has_pinned_faults = are_pinned
-  world.triggered = evenly("triggered", { false, true })
-  check_effective(#c, {
+  world.triggered = choices.evenly("triggered", { false, true })
+  choices.check_faults(#c, {
     membership = (#c < 3 or not offers("change")) and "needs three members and the hook add_member" or nil,
     compact = not offers("compact") and "needs the driver's compact" or nil,
   }, requested)
@@ -342,13 +333,15 @@ local function run_after_boot(c)
   if cover == "procedures" then return run_procedures(swarm) end
 
   local may_test_leases = offers("leases") and may_hand_over and not is_other_named
-  if lease_rounds.draw(may_test_leases and choose_in_turn { false, false, true, false }) then
+  local has_lease_turn = may_test_leases and choose_in_turn { false, false, true, false }
+  local has_parameter = lease_rounds.apply() or are_lease_rounds_named
+  if has_parameter and choices.takes_case("lease_rounds", has_lease_turn, lease_rounds.apply()) then
     return lease_rounds.run(swarm)
   end
 
   local may_take_turns = may_hand_over and not (are_handovers_named or are_turns_declined) and turns.apply(c)
   local shares = members == 5 and { true, true, true, false } or { true, false }
-  if turns.draw(c, may_take_turns and choose_in_turn(shares)) then
+  if choices.takes_case("turns", may_take_turns and choose_in_turn(shares), turns.apply(c)) then
     local release_leases = leases.accompany(c)
     turns.run(swarm, is_short and 4 or 8)
     repeated_election.run(swarm)
@@ -364,7 +357,8 @@ local function run_after_boot(c)
   end
 
   local slot = choose_evenly("turn", SLOTS)
-  if handovers.draw(c, choose_evenly("handovers", { may_hand_over, false, false })) then
+  local has_handover_turn = choose_evenly("handovers", { may_hand_over, false, false })
+  if choices.takes_case("handovers", has_handover_turn, handovers.apply(c)) then
     local release_leases = leases.accompany(c)
     handovers.run(swarm, is_short and 2 or 6)
     return release_leases()

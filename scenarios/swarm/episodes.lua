@@ -5,8 +5,8 @@
 if not (offers("processes") and offers("revisions")) or offers("native") or deployment() then return end
 
 local audit = require "etcd.audit"
+local choices = require "choices"
 local configurations = require "etcd.configurations"
-local evenly = require "programs.evenly"
 local faults = require "faults"
 local features = require "etcd.features"
 local operations = require "etcd.episodes.operations"
@@ -33,7 +33,7 @@ for _, name in ipairs(operations.NAMES) do
     for _ = 1, operations.all[name].weight or 1 do table.insert(turns, name) end
   end
 end
-local operation = evenly("operation", turns)
+local operation = choices.evenly("operation", turns)
 
 -- What the operations need of the cluster.
 local is_needed = {}
@@ -43,16 +43,16 @@ end
 
 local sizes = { 1, 1, 3 }
 if is_needed.peers or is_needed.snapshots then sizes = { 3 } end
-local members = evenly("members", sizes)
-local batch = evenly("compaction_batch", { 0, 1, 2, 2 }) -- 0: the server's default.
+local members = choices.evenly("members", sizes)
+local batch = choices.evenly("compaction_batch", { 0, 1, 2, 2 }) -- 0: the server's default.
 local cluster = {
   members = members,
   election = param("election", is_needed["old leases"] and 1.25 or 0.5), -- Rare heartbeats make idle minutes cheap.
-  pre_vote = evenly("pre_vote", { true, true, false }),
-  snapshot_entries = evenly("snapshot_entries", members >= 3 and { 5 } or { 5, 10000 }),
-  thread_delay = evenly("thread_delay", { 0, 0, 1*ms }),
+  pre_vote = choices.evenly("pre_vote", { true, true, false }),
+  snapshot_entries = choices.evenly("snapshot_entries", members >= 3 and { 5 } or { 5, 10000 }),
+  thread_delay = choices.evenly("thread_delay", { 0, 0, 1*ms }),
   tcp_split = param("tcp_split", 0),
-  ordered_names = evenly("ordered_names", { true, true, true, false }),
+  ordered_names = choices.evenly("ordered_names", { true, true, true, false }),
   compaction_batch = batch > 0 and batch or nil,
   auth = is_needed.accounts or choose_evenly("auth", { true, false, false, false, false, false }),
 }

@@ -7,12 +7,10 @@
 -- 4. Random faults under load.
 -- 5. An outage of all members.
 local audits = require "audits"
-local check_effective = require "effective"
+local choices = require "choices"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
-local names = require "names"
 local sides = require "sides"
-local subset = require "subset"
 
 local kinds = faults.kinds
 local LONGEST_OUTAGE, LONGEST_BOOTSTRAP_FAULT = 900*s, 15*s
@@ -64,7 +62,7 @@ local function add_kinds(shared)
   function kinds.redeploy(swarm) delete_all(swarm.c) end
   kinds.recreate = nil -- Every restart does that.
   faults.add_plain("pods")
-  names.declare_faults(kinds)
+  choices.declare_faults(kinds)
 end
 
 ---@param c faultline.cluster
@@ -108,11 +106,11 @@ end
 
 ---A parameter overrides the draw. Labels and --faults none rule kinds out.
 ---@param name string
----@param choices string[]
+---@param values string[]
 ---@param is_allowed fun(choice: string): boolean
 ---@return string
-local function draw(name, choices, is_allowed)
-  local choice = choose_evenly(name, choices)
+local function draw(name, values, is_allowed)
+  local choice = choose_evenly(name, values)
   return param(name, choice ~= "none" and is_allowed(choice) and choice or "none")
 end
 
@@ -129,11 +127,11 @@ local KIND_OF = { late = "crash", majority = "crash", partition = "isolate" }
 ---@return table plan
 local function draw_plan(project, product)
   local c, by_name = project.c, { requested = true }
-  local requested = names.requested_faults(kinds) or {}
+  local requested = choices.requested_faults(kinds) or {}
   local chosen, is_drawn = {}, false
   if project.faults ~= "none" then
     local usual = { "blackout", c:tolerates("node_loss") and "node_loss" or "crash", table.unpack(product.faults) }
-    chosen, is_drawn = subset("faults", faults.tolerated(c, usual), 7, kinds)
+    chosen, is_drawn = choices.subset("faults", faults.tolerated(c, usual), 7, kinds)
   end
   if is_drawn then table.move({ "delete", "delete" }, 1, 2, #chosen + 1, chosen) end
   table.move(requested, 1, #requested, #chosen + 1, chosen)
@@ -172,7 +170,7 @@ return function(product, shared, scenario)
       project.await_recovery(now(), 0)
       shared.await_service(c)
     end
-    check_effective(#c, {})
+    choices.check_faults(#c, {})
     bootstrap(c, plan.bootstrap)
     await_recovery()
     shared.insert(c, "faultline/first/", 300*ms)

@@ -10,17 +10,14 @@ local api = require "etcd.api"
 local audit = require "etcd.audit"
 local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
-local check_effective = require "effective"
+local choices = require "choices"
 local configurations = require "etcd.configurations"
 local endings = require "etcd.endings"
-local evenly = require "programs.evenly"
 local fault_loop = require "fault_loop"
 local faults = require "faults"
 local features = require "etcd.features"
 local first_pass = require "etcd.first_pass"
 local handovers = require "programs.handovers"
-local lengths = require "lengths"
-local names = require "names"
 local parameters = require "etcd.episodes.parameters"
 local passage = require "paths.passage"
 local path_seeds = require "etcd.path_seeds"
@@ -30,7 +27,6 @@ local sequences = require "programs.sequences"
 local setup = require "sequences.setup"
 local shared = require "programs.faults"
 local state_audit = require "etcd.state_audit"
-local subset = require "subset"
 local turns = require "programs.turns"
 local workloads = require "etcd.workloads"
 require "etcd.faults"
@@ -56,13 +52,13 @@ local MAINTENANCE = { "defrag", "compact", "move_leader" }
 -- The question about a deployment is whether it is set up well. By default it therefore gets no workload or operation
 -- that mostly finds etcd's own known bugs.
 if deployment() then
-  declare_param("workloads", { values = names.keys(workloads), list = true })
+  declare_param("workloads", { values = choices.keys(workloads), list = true })
   return scenario "deployment" (require "deployment" {
     points = POINTS,
     faults = { "crash", "power_off", "stop", "pause", "partition", "isolate", "cut", "hold", "disk_stall", "slow" },
     start_workloads = function(swarm)
       local usual = { "registers", "readers", random(8) == 1 and "transactions" or "observer" }
-      for i, name in ipairs((subset("workloads", usual, 2, workloads))) do
+      for i, name in ipairs((choices.subset("workloads", usual, 2, workloads))) do
         swarm.clients[i] = swarm.c:client { timeout = 3*s, reconnect = 1*s }
         spawn(workloads[name], swarm, swarm.clients[i])
       end
@@ -72,16 +68,18 @@ end
 
 if parameters.select_episodes() then return end
 
-local ACTIVITIES = { "features", "holds", "timed_faults", "administration", "upgrade" }
 local SHORT_DURATION = 5 -- Seconds of random faults.
 
+local requested, are_pinned = choices.pinned_faults(faults.kinds)
+local has_activity = choices.first_given {
+  "features", "holds", "timed_faults", "administration", "upgrade", table.unpack(choices.ACTIVITIES),
+} or are_pinned
+
 -- The first pass needs clusters of its own, and idle minutes that only a simulation makes cheap.
-local are_paths_named = passage.declare() or declare_param("condition", {}) or declare_param("timer", {})
-local has_first_pass = not (are_paths_named or lengths.is_tuned(ACTIVITIES))
-if offers("native") or cluster_description() then has_first_pass = false end
-for _, name in ipairs { "length", "members", "learners", "discovery", "seeds_per_boot" } do
-  if declare_param(name, {}) then has_first_pass = false end
-end
+local are_paths_named = passage.declare() or choices.first_given { "condition", "timer" }
+local has_own_boots = choices.first_given { "length", "members", "learners", "discovery", "seeds_per_boot" }
+  or offers("native") or cluster_description()
+local has_first_pass = not (are_paths_named or has_activity or has_own_boots)
 
 local boot, is_plain, has_short = "P", false, has_first_pass
 if has_first_pass then
@@ -90,7 +88,7 @@ elseif not are_paths_named then
   -- Long seeds get about half of the cost. Their boots are mostly adjacent, so that they go to different shards, and
   -- none comes last, so that workers end together.
   local is_drawn_short
-  is_drawn_short, has_short = lengths.draw("sssss ssLss sssLL LLsss sssss", ACTIVITIES)
+  is_drawn_short, has_short = choices.length("sssss ssLss sssLL LLsss sssss", has_activity)
   boot = is_drawn_short and "s" or "L"
 end
 local is_short, is_planned = boot ~= "L", type(boot) == "table"
@@ -105,7 +103,7 @@ if has_paths then planned.election = 1 end
 local function option(name, values)
   if planned[name] ~= nil then return param(name, planned[name]) end
   if is_planned then return param(name, choose(values)) end
-  return evenly(name, values)
+  return choices.evenly(name, values)
 end
 
 local election = option("election", { 0.5, 1 })
@@ -151,19 +149,15 @@ local ENDINGS = { "restart" }
 for name, bug in pairs(BUG_OF_ENDING) do
   if not has_known_bug(bug) then table.insert(ENDINGS, name) end
 end
-local requested, are_pinned = shared.request()
 local are_sequences_named = sequences.declare()
 -- A user who tunes the random faults or their workloads wants them in every seed.
 local is_tuned = are_pinned or upgrade ~= ""
-for _, name in ipairs { "workloads", "duration", "triggered", "chains", "holds", "timed_faults", "administration" } do
-  if declare_param(name, {}) then is_tuned = true end
-end
-declare_param("workloads", { values = names.keys(workloads), list = true })
-declare_param("ending", { values = names.keys(endings.all, "none") })
+  or choices.first_given { "workloads", "duration", "triggered", "chains", "holds", "timed_faults", "administration" }
+declare_param("workloads", { values = choices.keys(workloads), list = true })
+declare_param("ending", { values = choices.keys(endings.all, "none") })
 declare_param("administration", { values = { "none", "before", "after" } })
 local are_handovers_named = declare_param("handovers", {}) == "true"
 local are_turns_named = declare_param("turns", {}) == "true"
-declare_param("rounds", {})
 audits.declare()
 
 -- Few boots have these, because each costs another process.
@@ -189,15 +183,15 @@ end
 ---@return string[] workloads
 local function draw_activities(c)
   local drawn
-  world.kinds, drawn = subset("faults", faults.tolerated(c, FAULTS), 7, faults.kinds, requested)
+  world.kinds, drawn = choices.subset("faults", faults.tolerated(c, FAULTS), 7, faults.kinds, requested)
   world.has_pinned_faults = not drawn
   local members = param("members", 0)
-  check_effective(members, {
+  choices.check_faults(members, {
     certificate = not (param("features", "tls"):find "tls") and "needs the feature tls" or nil,
   }, requested)
   if not requested then table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds) end
-  world.triggered = evenly("triggered", { false, #world.kinds > 0 })
-  local chosen = subset("workloads", WORKLOADS, 4, workloads)
+  world.triggered = choices.evenly("triggered", { false, #world.kinds > 0 })
+  local chosen = choices.subset("workloads", WORKLOADS, 4, workloads)
   table.move(needs.workloads, 1, #needs.workloads, #chosen + 1, chosen)
   return chosen
 end
@@ -308,9 +302,9 @@ local function run_random(swarm)
   local may_revoke = false
   local is_free = not (is_tuned or are_sequences_named) and #scripted == 0 and #needs.workloads == 0
   local activity = is_free and choose_evenly("handovers", { "handovers", "turns", "random faults" })
-  if turns.draw(c, activity == "turns" and not are_handovers_named) then
+  if choices.takes_case("turns", activity == "turns" and not are_handovers_named, turns.apply(c)) then
     turns.run(swarm, is_short and 1 or 3)
-  elseif handovers.draw(c, activity == "handovers") then
+  elseif choices.takes_case("handovers", activity == "handovers", handovers.apply(c)) then
     handovers.run(swarm, is_short and 1 or 2)
   elseif is_tuned or #scripted == 0 then
     may_revoke = run_random_faults(swarm) and not is_tuned
@@ -318,7 +312,7 @@ local function run_random(swarm)
 
   audits.run(c, audits.draw(is_short or are_pinned or upgrade ~= "" or swarm.operators > 0))
   run_ending(swarm, ending)
-  if evenly("revoke_leases", { false, may_revoke, may_revoke }) then audit.revoke_leases(swarm) end
+  if choices.evenly("revoke_leases", { false, may_revoke, may_revoke }) then audit.revoke_leases(swarm) end
 end
 
 ---@type fun(count: integer, has_served: boolean)

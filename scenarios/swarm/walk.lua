@@ -8,8 +8,8 @@ if requested_faults() and requested_faults() ~= "all" then return end -- The use
 
 local audits = require "audits"
 local changes = require "faults.changes"
+local choices = require "choices"
 local episodes = require "faults.episodes"
-local keys_of = require("names").keys
 local passage = require "paths.passage"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -30,7 +30,7 @@ for i = #EPISODES + 1, TURNS do EPISODES[i] = "none" end
 
 ---@return swarm.walk_episode?
 local function draw_episode()
-  local given = declare_param("episode", { values = keys_of(episodes, "none") })
+  local given = declare_param("episode", { values = choices.keys(episodes, "none") })
   local given_size = tonumber(declare_param("members", {}) or "")
   local function suits(name)
     local episode = episodes[name]

@@ -2,8 +2,8 @@
 -- faults exist in it at all. Everything is drawn, always, in the same order; then
 -- `--param name=value` decides. So a pinned value moves none of the others.
 
+local choices = require "choices"
 local faults = require "faults"
-local names = require "names"
 
 local world = {}
 
@@ -184,11 +184,10 @@ end
 -- Small thresholds make a short run reach the code behind them. choose_evenly leaves the other draws as they are.
 ---@param options faultline.cluster_options
 local function thresholds(options)
-  local function evenly(name, values) return draw(name, choose_evenly(name, values)) end
-  options.lease_checkpoint_interval = evenly("lease_checkpoint_interval", { 1*s, 1*s, 5*min })
-  options.watch_batch = evenly("watch_batch", { 20, 1000, 1000, 1000 })
-  options.apply_batch = evenly("apply_batch", { 1, 64, 64, 64 })
-  options.compaction_batch = evenly("compaction_batch", { 1, 1000, 1000, 1000 })
+  options.lease_checkpoint_interval = choices.evenly("lease_checkpoint_interval", { 1*s, 1*s, 5*min })
+  options.watch_batch = choices.evenly("watch_batch", { 20, 1000, 1000, 1000 })
+  options.apply_batch = choices.evenly("apply_batch", { 1, 64, 64, 64 })
+  options.compaction_batch = choices.evenly("compaction_batch", { 1, 1000, 1000, 1000 })
 end
 
 -- One subject for the whole run instead of everything at once (profiles/): what takes a cluster
@@ -208,7 +207,11 @@ local needs = {
 
 -- `is_beyond`: nothing is promised, so nothing need be possible.
 function world.draw(is_beyond)
-  names.declare()
+  declare_param("latency", { values = { "lan", "wan", "exponential", "lognormal", "pareto" } })
+  declare_param("sync", { values = { "fast", "usual", "slow", "exponential" } })
+  declare_param("mix", { values = { "1", "2", "3", "4" } })
+  declare_param("workload", { values = { "values", "watches", "leases", "requests" } })
+  declare_param("action", { values = { "none", "reconfigure", "isolate", "transfer" } })
   local self = { kinds = {} }
   self.cluster = cluster(is_beyond)
   self.network = network(self.cluster)
@@ -227,7 +230,7 @@ function world.draw(is_beyond)
   self.cluster.async_storage = exists("async_storage", 30)
   background(self)
   if offers("model") then thresholds(self.cluster) end
-  local requested = names.requested_faults(faults.kinds)
+  local requested = choices.requested_faults(faults.kinds)
   self.profile = where("profile", requested and 0 or 50, profiles, "none")
   if requested then self.kinds, self.sequences, self.has_pinned_faults = requested, false, true end
   return self

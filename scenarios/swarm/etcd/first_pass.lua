@@ -94,7 +94,7 @@ local BOOTS = {
 }
 first_pass.BOOTS = BOOTS
 
--- The other 15 boots: "s" and "L" as in lengths.lua, and "P" for pairs of paths. The long boots are adjacent, so that
+-- The other 15 boots: "s" is short, "L" long, and "P" has pairs of paths. The long boots are adjacent, so that
 -- they go to different shards, and none comes last, so that workers end together.
 local SAMPLED = "ssPss LLLss PsPss"
 

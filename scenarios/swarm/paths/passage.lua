@@ -6,9 +6,9 @@
 --
 -- A driver's cases have paths of their own, and call only `make`, `change` and `use`.
 
+local choices = require "choices"
 local conditions = require "paths.conditions"
 local kinds = require "paths.kinds"
-local names = require "names"
 local paths = require "paths.paths"
 local setup = require "sequences.setup"
 local state = require "paths.state"
@@ -178,9 +178,9 @@ end
 
 ---@return string? given the value of `path`
 function passage.declare()
-  declare_param("condition", { values = names.keys(conditions, "none") })
+  declare_param("condition", { values = choices.keys(conditions, "none") })
   declare_param("timer", { values = { "true", "false" } })
-  return declare_param("path", { values = names.keys(paths.all, "any"), list = true })
+  return declare_param("path", { values = choices.keys(paths.all, "any"), list = true })
 end
 
 -- Lets a campaign name the paths and conditions that none of its runs has reached.
@@ -206,8 +206,8 @@ end
 ---@param deck string
 ---@return string
 local function draw_path(on, deck)
-  local order = shuffle(names.keys(paths.all))
-  for _, name in ipairs { choose_evenly(deck, names.keys(paths.all)), table.unpack(order) } do
+  local order = shuffle(choices.keys(paths.all))
+  for _, name in ipairs { choose_evenly(deck, choices.keys(paths.all)), table.unpack(order) } do
     if passage.can_take(on, name) then return name end
   end
   error("a restart suits every cluster")
@@ -219,7 +219,7 @@ end
 ---@param combines boolean the seed may have a condition, wait for the timers, and meet a new leader
 function passage.run(on, drawn, combines)
   -- The seeds of a first pass all have the same turn, so each needs decks of its own.
-  local condition = choose_evenly("condition of " .. drawn, names.keys(conditions, "none"))
+  local condition = choose_evenly("condition of " .. drawn, choices.keys(conditions, "none"))
   set_condition(on, param("condition", combines and condition or "none"))
   local waits = param("timer", combines and choose_evenly("timer of " .. drawn, { true, false, false }))
   on.may_grow = combines

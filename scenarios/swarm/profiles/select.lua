@@ -2,6 +2,7 @@
 -- configuration is generated as usual and then adjusted.
 
 local audits = require "audits"
+local choices = require "choices"
 local lease_expiry = require "profiles.lease_expiry"
 local alarms = require "profiles.alarms"
 local misdirected = require "profiles.misdirected_writes"
@@ -10,7 +11,6 @@ local sequences = require "sequences.runner"
 local faults = require "faults"
 local bootstrap = require "profiles.bootstrap"
 local operators = require "profiles.operators"
-local names = require "names"
 local outage = require "profiles.outage"
 local disaster = require "profiles.disaster_recovery"
 local slow = require "profiles.slow_components"
@@ -82,7 +82,7 @@ all.sequences = {
   end,
 }
 
-function profiles.declare() declare_param("profile", { values = names.keys(all, "none") }) end
+function profiles.declare() declare_param("profile", { values = choices.keys(all, "none") }) end
 
 -- Return the size that the user or the quorums demand in place of the preferred one.
 ---@param preferred integer

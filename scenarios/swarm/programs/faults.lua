@@ -2,7 +2,6 @@
 
 local faults = require "faults"
 local interleavings = require "programs.interleavings"
-local names = require "names"
 local setup = require "sequences.setup"
 
 local kinds, shared = faults.kinds, {}
@@ -63,14 +62,5 @@ end
 ---@param own string[] the fuzzer's further kinds
 ---@return string[] # what its seeds draw from, if the server tolerates it
 function shared.with(own) return table.move(own, 1, #own, #USUAL + 1, { table.unpack(USUAL) }) end
-
--- Call it once all kinds are defined.
----@return string? requested the list from --faults, which is empty for `none`
----@return boolean are_pinned the user has chosen the faults, so the fuzzer adds none
-function shared.request()
-  local given, requested = names.declare_faults(kinds), names.requested_faults(kinds)
-  if given and requested then error("found --faults and --param faults, expected one of them", 0) end
-  return requested and table.concat(requested, ","), (given or requested) ~= nil
-end
 
 return shared

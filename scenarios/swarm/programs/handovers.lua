@@ -111,15 +111,8 @@ local function depose(swarm, leader, work)
   sleep(math.max(0, released_at - now()) + E / 4)
 end
 
----@param c faultline.cluster
----@param is_drawn boolean
----@return boolean # whether this seed has handovers in place of its other faults
-function handovers.draw(c, is_drawn)
-  local can_run = #c > 2 and offers("failover") and offers("registers")
-  local is_wanted = param("handovers", is_drawn and can_run)
-  if declare_param("handovers", {}) == "true" then param_used("handovers", "true", can_run) end
-  return is_wanted and can_run
-end
+---@type fun(c: faultline.cluster): boolean
+function handovers.apply(c) return #c > 2 and offers("failover") and offers("registers") end
 
 ---@param swarm swarm.state
 ---@param round_count integer

@@ -1,10 +1,10 @@
 -- Takes leases of every kind through the events that a server's timers must survive. A late lease shows only in a long
 -- quiet period, so the run ends without any further write. The checker `lease` decides.
 
+local choices = require "choices"
 local compound = require "faults.compound"
 local faults = require "faults"
 local leases = require "workloads.leases"
-local names = require "names"
 local operator = require "programs.operator"
 local quorums = require "programs.quorums"
 local setup = require "sequences.setup"
@@ -167,13 +167,8 @@ local function list_endings(c)
   return { can_restart and "restart" or "quiet", "quiet", can_come_back and "comeback" or "quiet" }
 end
 
----@param is_drawn boolean
----@return boolean # whether this seed has rounds of leases in place of its other faults
-function lease_rounds.draw(is_drawn)
-  local can_run = offers("leases") and offers("registers") and checker_runs("lease")
-  if declare_param("lease_rounds", {}) == "true" then param_used("lease_rounds", "true", can_run) end
-  return can_run and param("lease_rounds", is_drawn)
-end
+---@return boolean
+function lease_rounds.apply() return offers("leases") and offers("registers") and checker_runs("lease") end
 
 ---@param swarm swarm.state
 function lease_rounds.run(swarm)
@@ -184,7 +179,7 @@ function lease_rounds.run(swarm)
   leases.hold(on:client(), leases.LONG_TTL) -- A long lease must not hold up the short ones.
   for _, use in ipairs { leases.use_once, leases.use_late, leases.use } do on:use_leases(use) end
 
-  for _, name in ipairs(shuffle(names.keys(events))) do
+  for _, name in ipairs(shuffle(choices.keys(events))) do
     if events[name].applies(c) then
       note("leases: " .. name)
       local stop_holders = on:start_holders()

@@ -1,9 +1,9 @@
 -- Scripted sequences for any replicated server. Each leads to a state that a safety argument of consensus is about,
 -- and that independent faults rarely reach. sequences/quorums.lua has the counterparts for cores.
 
+local choices = require "choices"
 local compound = require "faults.compound"
 local faults = require "faults"
-local names = require "names"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
@@ -204,7 +204,7 @@ local given -- The user's sequences, each of which some seed must run.
 -- Declares the parameter `sequence`. Call it once all sequences are defined.
 ---@return string? given
 function sequences.declare()
-  given = declare_param("sequence", { values = names.keys(all, "none"), list = true })
+  given = declare_param("sequence", { values = choices.keys(all, "none"), list = true })
   return given
 end
 
@@ -237,7 +237,7 @@ end
 function sequences.restrict(swarm, kinds)
   if not given then stage.chosen_faults = kinds end
   local remaining = {}
-  for _, name in ipairs(given and {} or names.keys(all)) do
+  for _, name in ipairs(given and {} or choices.keys(all)) do
     if applies(swarm, name) then table.insert(remaining, name) end
   end
   return remaining

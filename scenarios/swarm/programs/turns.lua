@@ -257,15 +257,6 @@ end
 ---@return boolean
 function turns.apply(c) return quorums.apply(c) and (checker_runs("history") or checker_runs("durability")) end
 
----@param c faultline.cluster
----@param is_drawn boolean
----@return boolean # whether this seed has turns in place of its other faults
-function turns.draw(c, is_drawn)
-  local is_wanted = param("turns", is_drawn)
-  if declare_param("turns", {}) == "true" then param_used("turns", "true", turns.apply(c)) end
-  return is_wanted and turns.apply(c)
-end
-
 -- Ends with all members connected.
 ---@param swarm swarm.state
 ---@param round_count integer

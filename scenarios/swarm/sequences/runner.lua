@@ -4,7 +4,7 @@
 
 local audits = require "audits"
 local faults = require "faults"
-local parameters = require "names"
+local choices = require "choices"
 local setup = require "sequences.setup"
 
 local subjects = {
@@ -50,7 +50,7 @@ end
 
 -- Declare the parameter that selects one sequence.
 function sequences.declare()
-  given = declare_param("sequence", { values = parameters.keys(all, "any") })
+  given = declare_param("sequence", { values = choices.keys(all, "any") })
 end
 
 -- Shuffle the sequences, putting those already used in this run last.

@@ -1,7 +1,7 @@
 -- Transactions, logs, sets and queues for the server fuzzers. Each function starts a workload, which runs until
 -- `swarm.is_over`.
 
-local names = require "names"
+local choices = require "choices"
 
 local general = {}
 
@@ -25,7 +25,7 @@ end
 ---@param swarm swarm.state
 function general.transactions(swarm)
   local models = swarm.c:isolation_levels()
-  local levels = names.keys(models)
+  local levels = choices.keys(models)
   levels[#levels + 1] = models.serializable and "serializable" or nil -- It promises most, so it is drawn more often.
   local consistency = param("consistency", "") -- "": the level's own.
   start(swarm, "transactions", {

@@ -93,10 +93,10 @@ ends_saying 1 '(line 8): 0 of' explain overlap.lua --seed 1 --jobs 1
 test_case "the fuzzer of cores has exactly the faults that the table gives it"
 cp -r "$root/scenarios/swarm" .
 cat >swarm/agrees.lua <<'END'
-local faults, names = require "faults", require "names"
+local faults, choices = require "faults", require "choices"
 scenario "agrees" { run = function()
   for name, kind in pairs(fault_kinds()) do
-    expect((names.fault(name, faults.kinds) ~= nil) == (kind.fuzzers.cores or false), name)
+    expect((choices.fault(name, faults.kinds) ~= nil) == (kind.fuzzers.cores or false), name)
   end
 end }
 END

@@ -3,8 +3,8 @@
 local api = require "etcd.api"
 local audit = require "etcd.comparison.audit"
 local calls = require "etcd.comparison.calls"
+local choices = require "choices"
 local cluster = require "etcd.comparison.cluster"
-local evenly = require "programs.evenly"
 local situations = require "etcd.comparison.situations"
 
 local SHORT_TOKEN_TTL = 10*s
@@ -19,22 +19,24 @@ end
 ---@return faultline.cluster_options
 local function draw_options()
   local options = {
-    members = evenly("members", { 1, 1, 3, 3, 3, 3, 5 }), tcp_split = 0, args = { "--bcrypt-cost=4" },
-    pre_vote = evenly("pre_vote", { true, true, true, false }),
-    strict_reconfig = evenly("strict_reconfig", { true, true, true, true, false }),
-    initial_corrupt_check = evenly("initial_corrupt_check", { false, false, true }) or nil,
-    quota = evenly("quota", { false, false, true }) and 1*MiB or nil,
-    compaction_batch = evenly("small_compactions", { false, false, true }) and 2 or nil,
+    members = choices.evenly("members", { 1, 1, 3, 3, 3, 3, 5 }), tcp_split = 0, args = { "--bcrypt-cost=4" },
+    pre_vote = choices.evenly("pre_vote", { true, true, true, false }),
+    strict_reconfig = choices.evenly("strict_reconfig", { true, true, true, true, false }),
+    initial_corrupt_check = choices.evenly("initial_corrupt_check", { false, false, true }) or nil,
+    quota = choices.evenly("quota", { false, false, true }) and 1*MiB or nil,
+    compaction_batch = choices.evenly("small_compactions", { false, false, true }) and 2 or nil,
   }
-  if evenly("auth", { true, true, false }) then
-    options.auth, options.auth_token = true, evenly("auth_token", { "simple", "jwt" })
-    options.auth_ttl = evenly("auth_ttl", { 8*hour, 8*hour, SHORT_TOKEN_TTL })
+  if choices.evenly("auth", { true, true, false }) then
+    options.auth, options.auth_token = true, choices.evenly("auth_token", { "simple", "jwt" })
+    options.auth_ttl = choices.evenly("auth_ttl", { 8*hour, 8*hour, SHORT_TOKEN_TTL })
   end
-  if evenly("short_log", { false, oldest_version >= 3005014 }) then
+  if choices.evenly("short_log", { false, oldest_version >= 3005014 }) then
     options.snapshot_entries, options.catchup_entries = 5, 2
   end
-  options.lease_checkpoint = evenly("lease_checkpoints", { false, false, oldest_version >= 3005000 }) or nil
-  if evenly("small_transactions", { false, false, false, true }) then table.insert(options.args, "--max-txn-ops=3") end
+  options.lease_checkpoint = choices.evenly("lease_checkpoints", { false, false, oldest_version >= 3005000 }) or nil
+  if choices.evenly("small_transactions", { false, false, false, true }) then
+    table.insert(options.args, "--max-txn-ops=3")
+  end
   return options
 end
 

@@ -1,8 +1,8 @@
 -- All operations. Any of them can be the one that an episode interrupts, or one that runs meanwhile. An operation says
 -- only what a client, an operator or a machine does to one member, and names nothing inside the server.
 
+local choices = require "choices"
 local maintenance = require "etcd.episodes.maintenance"
-local names = require "names"
 local requests = require "etcd.episodes.requests"
 local Task = require "etcd.episodes.task"
 
@@ -54,7 +54,7 @@ operations.DISK_POINTS = { "after:syscall fdatasync", "after:syscall fsync", "af
 for _, module in ipairs { requests, maintenance } do
   for name, operation in pairs(module.all) do operations.all[name] = operation end
 end
-operations.NAMES = names.keys(operations.all)
+operations.NAMES = choices.keys(operations.all)
 
 ---@param swarm swarm.state
 ---@param members faultline.member[]

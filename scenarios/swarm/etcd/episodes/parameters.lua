@@ -1,5 +1,6 @@
 -- Which of etcd's two fuzzers a campaign's parameters ask for. Without one of the parameters below, both run.
 
+local choices = require "choices"
 local operations = require "etcd.episodes.operations"
 
 local parameters = {}
@@ -13,24 +14,16 @@ local OF_SERVERS = {
   "workloads",
 }
 
----@param list string[]
----@return string? name
-local function first_given(list)
-  for _, name in ipairs(list) do
-    if declare_param(name, {}) then return name end
-  end
-end
-
 ---@return string? # the option or parameter that asks for servers.lua
 local function choice_of_servers()
   if (requested_faults() or "all") ~= "all" then return "--faults" end
-  local name = first_given(OF_SERVERS)
+  local name = choices.first_given(OF_SERVERS)
   return name and "--param " .. name
 end
 
 ---@return boolean
 function parameters.select_episodes()
-  local own = first_given(OF_EPISODES)
+  local own = choices.first_given(OF_EPISODES)
   if own and choice_of_servers() then
     error(("--param %s: found %s too, which episodes do not take"):format(own, choice_of_servers()), 0)
   end
