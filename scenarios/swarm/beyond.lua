@@ -18,12 +18,9 @@ scenario "swarm: beyond what is promised, still safe" {
     swarm.is_beyond = true
     clients.employ(swarm)
     for _ = 1, world.rounds do
-      local stop = now() + random(3.0, 15.0)
-      while now() < stop do
-        sleep(world.pace * random() * 2)
-        faults.strike(swarm)
+      faults.loop(swarm, now() + random(3.0, 15.0), 2 * world.pace, function()
         if random(4) == 1 then swarm.round = swarm.round + 1 end -- What is under way stays.
-      end
+      end)
       if random(2) == 1 then faults.heal(swarm) end
     end
     swarm.is_over = true

@@ -6,7 +6,6 @@
 -- replaces the run.
 local audits = require "audits"
 local choices = require "choices"
-local fault_loop = require "fault_loop"
 local faults = require "faults"
 local new_value = require "programs.new_value"
 
@@ -152,6 +151,29 @@ local function measure_stability(project, network)
 end
 
 ---@param project faultline.project
+---@param product swarm.product
+---@param network table the usual one
+---@param chosen string[]
+---@param requested string[] each is injected once before the others
+---@return swarm.state
+local function run_random_faults(project, product, network, chosen, requested)
+  local c = project.c
+  local swarm = faults.begin(c, {
+    cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = network, fault_scale = E,
+    kinds = chosen, has_pinned_faults = true, points = product.points,
+    triggered = #chosen > 0 and param("triggered", random(2) == 1),
+  }, {})
+  swarm.project = project
+  product.start_workloads(swarm)
+  for _, kind in ipairs(requested) do
+    faults.inflict(swarm, choose(c:members()), false, kind, E)
+    sleep(2 * E)
+  end
+  faults.run(swarm, E)
+  return swarm
+end
+
+---@param project faultline.project
 ---@param ending string
 local function end_with_outage(project, ending)
   insert(project.c, "faultline/last/", 300*ms)
@@ -184,18 +206,7 @@ return function(product)
 
       local chosen, requested, ending = draw_faults(project, product)
       choices.check_faults(#c, {})
-      local swarm = faults.begin(c, {
-        cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = network, fault_scale = E,
-        kinds = chosen, has_pinned_faults = true, points = product.points,
-        triggered = #chosen > 0 and param("triggered", random(2) == 1),
-      }, {})
-      swarm.project = project
-      product.start_workloads(swarm)
-      for _, kind in ipairs(requested) do
-        faults.inflict(swarm, choose(c:members()), false, kind, E)
-        sleep(2 * E)
-      end
-      fault_loop(swarm, E)
+      local swarm = run_random_faults(project, product, network, chosen, requested)
       await_service(c)
       audits.run(c, audits.draw(true))
       if ending ~= "none" then end_with_outage(project, ending) end
@@ -206,6 +217,9 @@ return function(product)
     choices.declare_faults(kinds) -- This refuses all others, so pods.lua does it after adding its own.
     return scenario
   end
-  local shared = { as_task = as_task, await_service = await_service, insert = insert, outage = outage }
+  local shared = {
+    as_task = as_task, await_service = await_service, insert = insert, outage = outage,
+    run_random_faults = run_random_faults,
+  }
   return require "pods" (product, shared, scenario)
 end

@@ -3,7 +3,6 @@
 
 if offers("revisions") then return end
 
-require "programs.host_faults" -- This module comes first, because disk_errors.lua replaces two of its kinds.
 local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
 local chains = require "programs.chains"
@@ -12,7 +11,6 @@ local compaction_requests = require "programs.compaction_requests"
 local degradations = require "programs.degradations"
 local disk_errors = require "programs.disk_errors"
 local disk_names = require "programs.disk_names"
-local fault_loop = require "fault_loop"
 local faults = require "faults"
 local general = require "workloads.general"
 local handovers = require "programs.handovers"
@@ -222,8 +220,8 @@ local function run_random_faults(swarm, has_few)
   if world.triggered and #world.kinds > 0 and not offers("native") then
     rare_points.arm(swarm, RARE_POINTS, faults.tolerated(c, { "crash", "power_off", "stop" }))
   end
-  if is_short then return fault_loop(swarm, E, SHORT_DURATION) end
-  fault_loop(swarm, E, has_few and 7 or nil)
+  if is_short then return faults.run(swarm, E, SHORT_DURATION) end
+  faults.run(swarm, E, has_few and 7 or nil)
 end
 
 ---@param swarm swarm.state

@@ -83,11 +83,7 @@ scenario "swarm: everything at once, within what is promised" {
     local prober = faults.prober(swarm)
     clients.employ(swarm)
     for _ = 1, world.rounds do
-      local stop = now() + random(3.0, 15.0)
-      while now() < stop do
-        sleep(world.pace * random() * 2)
-        faults.strike(swarm)
-      end
+      faults.loop(swarm, now() + random(3.0, 15.0), 2 * world.pace)
       rest(swarm, prober)
       if swarm.is_stuck then break end
     end

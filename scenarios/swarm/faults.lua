@@ -462,6 +462,31 @@ function faults.strike(swarm)
   end
 end
 
+-- The loop of every default fuzzer: injects faults, which overlap, at random intervals until `stop`.
+---@param swarm swarm.state
+---@param stop number
+---@param longest_gap number
+---@param after_each? fun()
+function faults.loop(swarm, stop, longest_gap, after_each)
+  while now() < stop do
+    sleep(random() * longest_gap)
+    faults.strike(swarm)
+    if after_each then after_each() end
+  end
+end
+
+-- The random faults of a server's seed. Afterwards, the workloads have stopped and the cluster is healed.
+---@param swarm swarm.state
+---@param unit number scales the duration and the gaps between faults
+---@param units? integer a shorter default duration; it also has a shorter period without new faults
+function faults.run(swarm, unit, units)
+  local stop = now() + param("duration", (units or 12) * unit)
+  faults.loop(swarm, stop - (units and 2 or 3) * unit, 2.5 * unit)
+  sleep(math.max(0, stop - now()))
+  swarm.is_over = true
+  faults.heal(swarm)
+end
+
 -- Whom it is done to; `doomed` are those whose disks may be ruined.
 function faults.begin(c, world, doomed)
   local swarm = {

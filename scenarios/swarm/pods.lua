@@ -8,7 +8,6 @@
 -- 5. An outage of all members.
 local audits = require "audits"
 local choices = require "choices"
-local fault_loop = require "fault_loop"
 local faults = require "faults"
 local sides = require "sides"
 
@@ -22,6 +21,7 @@ local SETTLING_TIME = 6*s -- etcd refuses a hook's change of membership until it
 ---@field await_service fun(c: faultline.cluster)
 ---@field insert fun(c: faultline.cluster, prefix: string, duration: number): integer
 ---@field outage fun(project: faultline.project, method: string): fun(): function
+---@field run_random_faults function
 
 ---@param m faultline.member
 local function restart(m)
@@ -187,18 +187,7 @@ return function(product, shared, scenario)
       await_recovery()
     end
 
-    local swarm = faults.begin(c, {
-      cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = scenario.network,
-      fault_scale = E, kinds = plan.kinds, has_pinned_faults = true, points = product.points,
-      triggered = #plan.kinds > 0 and param("triggered", random(2) == 1),
-    }, {})
-    swarm.project = project
-    product.start_workloads(swarm)
-    for _, kind in ipairs(plan.requested) do
-      faults.inflict(swarm, choose(c:members()), false, kind, E)
-      sleep(2 * E)
-    end
-    fault_loop(swarm, E)
+    local swarm = shared.run_random_faults(project, product, scenario.network, plan.kinds, plan.requested)
     sleep(2 * HOOK_TIME) -- A deletion may still get its second fault.
     faults.heal(swarm)
     for _, m in ipairs(c:members()) do restart(m) end

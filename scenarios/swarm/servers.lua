@@ -13,7 +13,6 @@ local bootstrap = require "programs.bootstrap"
 local choices = require "choices"
 local configurations = require "etcd.configurations"
 local endings = require "etcd.endings"
-local fault_loop = require "fault_loop"
 local faults = require "faults"
 local features = require "etcd.features"
 local first_pass = require "etcd.first_pass"
@@ -246,7 +245,7 @@ local function run_random_faults(swarm)
   end
   if world.triggered then rare_points.arm(swarm, RARE_POINTS, MAINTENANCE) end
   swarm.is_drill = has_chains and not param("timed_faults", true)
-  fault_loop(swarm, 1*s, is_short and SHORT_DURATION or nil)
+  faults.run(swarm, 1*s, is_short and SHORT_DURATION or nil)
   aliases.await_operations(swarm)
   faults.await_answer(swarm, faults.prober(swarm))
   if downgrade then go_back(swarm) end

@@ -59,6 +59,29 @@ function kinds.lock_hold(swarm, m)
   end)
 end
 
+-- A host in trouble affects its process and its network at once.
+---@param swarm swarm.state
+---@param m? faultline.member
+function kinds.sick_host(swarm, m)
+  local leader = swarm.c:leader()
+  m = random(2) == 1 and leader or m
+  faults.inflict(swarm, m, true, choose { "isolate", "hold", "late", "lag" })
+  faults.inflict(swarm, m, true, choose { "pause", "disk_stall", "slow" })
+end
+
+---@param swarm swarm.state
+---@param m? faultline.member
+---@param length number
+function kinds.dns(swarm, m, length)
+  if not m then return end
+  local others = { address = swarm.c[m.id % #swarm.c + 1] }
+  swarm.c:dns(m, choose { false, { silent = true }, { fails = true }, { latency = length / 4 }, others })
+  spawn(function()
+    sleep(length)
+    swarm.c:dns(m, true)
+  end)
+end
+
 ---@param own string[] the fuzzer's further kinds
 ---@return string[] # what its seeds draw from, if the server tolerates it
 function shared.with(own) return table.move(own, 1, #own, #USUAL + 1, { table.unpack(USUAL) }) end
