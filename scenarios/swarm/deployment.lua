@@ -7,7 +7,6 @@
 local audits = require "audits"
 local choices = require "choices"
 local faults = require "faults"
-local new_value = require "programs.new_value"
 
 local kinds = faults.kinds
 local START_LIMIT, JOB_LIMIT, JITTER_MS = 30*s, 300*s, 30
@@ -128,7 +127,7 @@ local function insert(c, prefix, duration)
   while now() < ends_at do
     sleep(50*ms)
     count = count + 1
-    if offers("registers") and not client:put(prefix .. count, new_value()) then failed = failed + 1 end
+    if offers("registers") and not client:put(prefix .. count, unique_value()) then failed = failed + 1 end
   end
   return failed
 end

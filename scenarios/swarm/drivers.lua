@@ -18,7 +18,6 @@ local interleavings = require "programs.interleavings"
 local lease_rounds = require "programs.lease_rounds"
 local leases = require "workloads.leases"
 local limit_livelock = require "programs.livelock"
-local new_value = require "programs.new_value"
 local operator = require "programs.operator"
 local rare_points = require "programs.rare_points"
 local recoveries = require "programs.recoveries"
@@ -141,7 +140,7 @@ local function start_client(swarm, name, m)
   operator.spawn(function()
     while not swarm.is_over do
       step_count = step_count + 1
-      step(client, new_value(), step_count)
+      step(client, unique_value(), step_count)
       -- At this rate, requests of different clients overlap only if they share a beat.
       sleep(choose { 1*ms, random() * E, E - now() % E + random() * ms })
     end

@@ -3,7 +3,6 @@
 -- everything comes back once a majority can talk. A disk may be ruined for good only
 -- on so many members that a majority of whole ones is left.
 
-local new_value = require "programs.new_value"
 local triggered = require "faults.triggered"
 local compound = require "faults.compound"
 local setup = require "sequences.setup"
@@ -559,7 +558,7 @@ function faults.await_answer(swarm, prober)
   faults.await_leader(swarm, 30 * swarm.world.cluster.election + 30*s)
   eventually(function()
     ask_again(swarm.c)
-    local has_written, err = prober:put("rest", new_value("x"))
+    local has_written, err = prober:put("rest", unique_value("x"))
     local is_over_quota = not has_written and err.code == "no space" and swarm.world.cluster.quota
     if is_over_quota then return (prober:delete("rest")) end -- A deletion is a write that the alarm admits.
     return has_written

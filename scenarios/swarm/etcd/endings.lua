@@ -3,8 +3,8 @@
 
 local administration = require "etcd.administration"
 local changes = require "faults.changes"
+local compound = require "faults.compound"
 local faults = require "faults"
-local new_value = require "programs.new_value"
 local padded_value = require "programs.padded_value"
 local stage = require "programs.stage"
 local traffic = require "etcd.traffic"
@@ -27,12 +27,7 @@ function endings.restart(swarm)
   sleep(500*ms)
   local old = swarm.c:leader()
   local term = old and old.term
-  for _, m in ipairs(swarm.c:members { removed = true }) do
-    if m.alive then
-      m:crash()
-      m:restart()
-    end
-  end
+  compound.restart(swarm.c:members { removed = true })
   faults.await_answer(swarm, faults.prober(swarm))
   return term and swarm.c:await_leader().term > term
 end
@@ -61,7 +56,7 @@ function endings.sole_voter(swarm, clients)
   -- On a slow link, the leader commits further writes before the heir learns of the removal.
   local slow_link = c:inject("late", { on = leader, to = heir, latency = random(20, 150) * ms })
   clients:burst(leader, function() c:remove_member(leader) end)
-  local has_succeeded = stage.elect { heir } and writer:put("heir", new_value())
+  local has_succeeded = stage.elect { heir } and writer:put("heir", unique_value())
   is_waiting = false
   reached("a removed leader outlived the first write of a sole voter", has_succeeded and leader.alive or false)
   count("sole_voter", has_succeeded) -- A known bug may end the run at the next read.
@@ -124,7 +119,7 @@ function endings.hasty_growth(swarm)
   end
 
   on:separate { on.leader, table.unpack(on.followers, 1, #on:voters() // 2) }
-  on.clients[on.leader.name]:async("put", "hasty", new_value())
+  on.clients[on.leader.name]:async("put", "hasty", unique_value())
   sleep(300*ms)
   c:heal()
   sleep(3*s)

@@ -1,6 +1,5 @@
 -- Features of etcd that an operator can turn on. Each is on in one of every few boots; the costly ones least often.
 
-local new_value = require "programs.new_value"
 local stage = require "programs.stage"
 
 local major, minor, patch = system_name():match "(%d+)%.(%d+)%.(%d+)"
@@ -34,7 +33,7 @@ local function nearly_fill_segment(c) fill_segment(c:client { timeout = 10*s }, 
 local function age_leases(c)
   local client = c:client { timeout = 10*s }
   for i = 1, 4 do
-    client:put("old/" .. i, new_value(), { lease = client:grant(5*min + random(20)) or nil })
+    client:put("old/" .. i, unique_value(), { lease = client:grant(5*min + random(20)) or nil })
     sleep(random() * s)
   end
   sleep(5*min - 4*s)
@@ -52,7 +51,7 @@ function works.tls(c)
   m:certificate { expires = -1*s }
   local is_refused = not c:client { endpoints = m, timeout = 1*s }:get("feature")
   m:certificate()
-  return is_refused and c:client { endpoints = m, timeout = 5*s }:put("feature", new_value())
+  return is_refused and c:client { endpoints = m, timeout = 5*s }:put("feature", unique_value())
 end
 
 function works.auth(c)
@@ -61,9 +60,9 @@ function works.auth(c)
 end
 
 function works.auto_compaction(_, cli)
-  local revision = cli:put("feature", new_value())
+  local revision = cli:put("feature", unique_value())
   return revision and stage.await(WORK_TIME, function()
-    cli:put("feature", new_value())
+    cli:put("feature", unique_value())
     sleep(500*ms)
     local value, err = cli:get("feature", { rev = revision })
     return value == false and err.code == "compacted"
@@ -80,7 +79,7 @@ end
 
 function works.progress_notify(_, cli)
   local watch = cli:watch("feature/idle", { progress = true })
-  local revision = watch and cli:put("feature", new_value())
+  local revision = watch and cli:put("feature", unique_value())
   if not revision then return false end
   local _ = watch:next { within = 3*s }
   watch:cancel()
@@ -91,7 +90,7 @@ function works.short_log(c, cli)
   local m, has_snapshot = c:followers()[1], false
   if not m then return false end
   m:crash()
-  for _ = 1, 12 do cli:put("feature", new_value()) end
+  for _ = 1, 12 do cli:put("feature", unique_value()) end
   at("receive MsgSnap", { member = m, nth = 1 }, function() has_snapshot = true end)
   m:restart()
   c:await_healthy { within = 60*s }
@@ -101,7 +100,7 @@ end
 function works.commit_interval(c, cli)
   local has_committed = false
   at("after:syscall fdatasync /snap/db", { member = c:leader(), nth = 1 }, function() has_committed = true end)
-  cli:put("feature", new_value())
+  cli:put("feature", unique_value())
   return stage.await(WORK_TIME, function() return has_committed end)
 end
 

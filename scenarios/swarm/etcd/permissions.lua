@@ -1,7 +1,5 @@
 -- An administrator changes a user's roles and permissions while the user works. The `permission` checker decides.
 
-local new_value = require "programs.new_value"
-
 local permissions = {}
 
 local KEYS = { "app/a", "app/b", "app/c" }
@@ -35,7 +33,7 @@ local function random_range() return choose(KEYS), choose { false, "app/d", "app
 local function transaction(depth)
   local key, range_end = random_range()
   local step = choose {
-    { "put", key, new_value(), { prev_kv = random(2) == 1 } }, { "delete", key, { prev_kv = random(2) == 1 } },
+    { "put", key, unique_value(), { prev_kv = random(2) == 1 } }, { "delete", key, { prev_kv = random(2) == 1 } },
     range_end and { "range", key, range_end } or { "get", key },
   }
   if depth > 0 and random(3) == 1 then step = { "txn", transaction(depth - 1) } end
@@ -54,7 +52,7 @@ end
 
 ---@type fun(user: faultline.client)[]
 local REQUESTS = {
-  function(user) user:put(choose(KEYS), new_value(), { prev_kv = random(2) == 1 }) end,
+  function(user) user:put(choose(KEYS), unique_value(), { prev_kv = random(2) == 1 }) end,
   function(user) user:get(choose(KEYS), { serializable = random(3) == 1 }) end,
   function(user) user:range(choose(KEYS), choose { "app/d", "app0", "\0" }) end,
   function(user) user:delete(choose(KEYS), choose { false, "app/d" } or nil, { prev_kv = random(2) == 1 }) end,

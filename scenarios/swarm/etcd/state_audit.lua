@@ -5,7 +5,6 @@
 local api = require "etcd.api"
 local audits = require "audits"
 local configurations = require "etcd.configurations"
-local new_value = require "programs.new_value"
 
 local state_audit = {}
 
@@ -161,7 +160,7 @@ local function probe_watches(audit)
   sleep(150*ms) -- etcd serves the watches that are behind every 100 ms.
 
   local complaint, evidence
-  local revision, err = audit.voters[1].cli:put(KEY, new_value())
+  local revision, err = audit.voters[1].cli:put(KEY, unique_value())
   if not revision then complaint, evidence = "a healthy member accepts a put", api.exchange_text("put", nil, err) end
   for i, watch in ipairs(watches) do
     local deadline = now() + 1*s

@@ -1,8 +1,6 @@
 -- Uses every option of the requests about keys, leases and watches once, one request at a time. The checkers then know
 -- the whole state, and so the only right reply. It avoids what only finds etcd's known bugs.
 
-local new_value = unique_value
-
 local FIRST, END = "tour/", "tour0"
 local A, B, C, D, ABSENT = "tour/a", "tour/b", "tour/c", "tour/d", "tour/none"
 
@@ -11,7 +9,7 @@ local A, B, C, D, ABSENT = "tour/a", "tour/b", "tour/c", "tour/d", "tour/none"
 ---@return string[] values in ascending order
 local function fill(cli)
   local values = {}
-  for rank = 1, 6 do values[rank] = new_value() end
+  for rank = 1, 6 do values[rank] = unique_value() end
   for _, put in ipairs { { B, 1 }, { C, 2 }, { A, 5 }, { C, 3 }, { C, 6 }, { B, 4 } } do
     cli:put(put[1], values[put[2]], { prev_kv = true })
   end
@@ -54,12 +52,12 @@ local function transact(cli)
   local all, previous = { "range", FIRST, END }, { prev_kv = true }
   local is_there, is_new = { A, "version", ">", 0 }, { D, "version", "=", 0 }
   cli:txn { compare = { is_there, is_new }, success = {
-    { "put", D, new_value(), previous },
-    { "txn", { compare = { is_new }, success = { { "put", A, new_value(), previous } } } }, all,
+    { "put", D, unique_value(), previous },
+    { "txn", { compare = { is_new }, success = { { "put", A, unique_value(), previous } } } }, all,
   } }
   cli:txn { compare = { is_there, is_new }, failure = { { "delete", D, previous }, { "put", C, "" }, all } }
   cli:delete(ABSENT, nil, previous)
-  cli:put(ABSENT, new_value(), { ignore_lease = true })
+  cli:put(ABSENT, unique_value(), { ignore_lease = true })
 end
 
 ---@param cli faultline.client
@@ -67,11 +65,11 @@ local function use_leases(cli)
   local first, second = cli:grant(1*hour), cli:grant(2*hour)
   if not (first and second) then return end
   cli:txn { success = {
-    { "put", A, new_value(), { lease = first } }, { "put", B, new_value(), { lease = first } },
+    { "put", A, unique_value(), { lease = first } }, { "put", B, unique_value(), { lease = first } },
   } }
   cli:put(C, nil, { lease = first, ignore_value = true, prev_kv = true })
-  cli:put(A, new_value(), { ignore_lease = true })
-  cli:put(B, new_value(), { lease = second })
+  cli:put(A, unique_value(), { ignore_lease = true })
+  cli:put(B, unique_value(), { lease = second })
   compare(cli, "lease", { 0, first, second })
   for _, lease in ipairs { first, second } do
     lease:keepalive()
@@ -88,7 +86,7 @@ end
 ---@param cli faultline.client
 ---@param watch? faultline.watch
 local function write_in_order(cli, watch)
-  local puts = { { "put", B, new_value() }, { "put", C, new_value() }, { "put", A, new_value() } }
+  local puts = { { "put", B, unique_value() }, { "put", C, unique_value() }, { "put", A, unique_value() } }
   local reply = cli:txn { success = puts }
   local keys = {}
   while reply and watch and #keys < 3 do

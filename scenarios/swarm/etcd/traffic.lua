@@ -1,8 +1,6 @@
 -- Clients that keep working through an operator's procedure. Each member has one, so a read is waiting when a member
 -- takes over, and a write is in flight when one leaves. They expect nothing: the checkers see their replies.
 
-local new_value = require "programs.new_value"
-
 local KEY = "procedure"
 local PERIOD = 250*ms
 local TIMEOUT = 3*s -- Longer than an election.
@@ -31,7 +29,7 @@ function traffic:send_round()
   end
 
   for _, client in ipairs(clients) do client:async("get", KEY) end
-  if self.may_write and #clients > 0 then choose(clients):async("put", KEY, new_value()) end
+  if self.may_write and #clients > 0 then choose(clients):async("put", KEY, unique_value()) end
 end
 
 -- Writes densely during one request of the operator, so that its entry has successors in flight when it commits.
@@ -43,7 +41,7 @@ function traffic:burst(m, request)
   spawn(function()
     for _ = 1, BURST_WRITES_MAX do
       if is_answered then return end
-      client:async("put", KEY, new_value())
+      client:async("put", KEY, unique_value())
       sleep(BURST_PERIOD)
     end
   end)

@@ -5,7 +5,6 @@ local api = require "etcd.api"
 local general = require "workloads.general"
 local kubernetes = require "workloads.kubernetes"
 local leases = require "workloads.leases"
-local new_value = require "programs.new_value"
 local permissions = require "etcd.permissions"
 local requests = require "workloads.kv_requests"
 local setup = require "sequences.setup"
@@ -32,7 +31,7 @@ function workloads.readers(swarm)
     local cli = swarm.c:client { endpoints = m, timeout = 1*s, reconnect = 1*s }
     spawn(function()
       while not swarm.is_over do
-        if random(4) == 1 then cli:async("put", "shared", new_value()) else api.send_read(cli, "shared") end
+        if random(4) == 1 then cli:async("put", "shared", unique_value()) else api.send_read(cli, "shared") end
         sleep(random() * 400*ms)
       end
     end)
@@ -58,7 +57,7 @@ function workloads.keepalive(swarm)
   for _, m in ipairs(setup.voters(swarm.c)) do
     local cli = swarm.c:client { endpoints = m, reconnect = 1*s }
     local lease = cli:grant(random(2, 4))
-    if lease and cli:put("session/" .. m.name, new_value(), { lease = lease }) then
+    if lease and cli:put("session/" .. m.name, unique_value(), { lease = lease }) then
       lease:auto(true)
       cli:watch("session/" .. m.name)
     end
@@ -68,7 +67,7 @@ end
 -- A lease that outlasts the run, and a watch of all that follows it.
 function workloads.observer(_, cli)
   local lease = cli:grant(3*hour)
-  local revision = lease and cli:put("observer", new_value(), { lease = lease })
+  local revision = lease and cli:put("observer", unique_value(), { lease = lease })
   if revision then cli:watch("\0", { ["end"] = "\0", rev = revision }) end
 end
 
@@ -87,7 +86,7 @@ function workloads.lookups(swarm, owner)
   end
   while not swarm.is_over do
     if not lease or random(12) == 1 then lease = owner:grant(random(3, 9)) end
-    owner:put("attached/" .. random(3), new_value(), { lease = random(3) > 1 and lease or nil })
+    owner:put("attached/" .. random(3), unique_value(), { lease = random(3) > 1 and lease or nil })
     if lease and random(15) == 1 then lease:revoke() end
     sleep(random() * 500*ms)
   end
@@ -101,7 +100,7 @@ function workloads.rewrites(swarm, cli)
   local compacts = random(4) == 1
   while not swarm.is_over do
     local key = "~" .. random(3)
-    local steps = { { "put", key, new_value() }, { "delete", "~" .. random(3), "\0" }, { "range", "~", "\0" } }
+    local steps = { { "put", key, unique_value() }, { "delete", "~" .. random(3), "\0" }, { "range", "~", "\0" } }
     local reply = cli:txn { success = shuffle(steps) }
     if reply and compacts and random(8) == 1 then cli:compact(reply.revision) end
     sleep(random() * 400*ms)
@@ -134,7 +133,7 @@ end
 -- again, so the operator stays until the end.
 function workloads.large_values(swarm, cli)
   while not swarm.has_recovered do
-    if not swarm.is_over then cli:put("large", new_value() .. ("x"):rep(random(32*KiB))) end
+    if not swarm.is_over then cli:put("large", unique_value() .. ("x"):rep(random(32*KiB))) end
     if #(cli:alarms() or {}) > 0 then
       local all = cli:range("large", "largf", { count_only = true })
       if all then cli:compact(all.revision) end
@@ -162,7 +161,7 @@ function workloads.proxy(swarm)
       while not swarm.is_over do
         local key, how = "proxied/" .. random(2), random(4)
         if how <= 2 then cli:get(key, { serializable = how == 1 }) end
-        if how == 3 then cli:put(key, new_value(), { lease = random(3) == 1 and lease or nil }) end
+        if how == 3 then cli:put(key, unique_value(), { lease = random(3) == 1 and lease or nil }) end
         if how == 4 then cli:delete(key) end
         sleep(random() * 600*ms)
       end

@@ -11,6 +11,17 @@ function compound.revive(members)
   end
 end
 
+-- Crash each running member, and restart it at once.
+---@param members faultline.member[]
+function compound.restart(members)
+  for _, m in ipairs(members) do
+    if m.alive then
+      m:crash()
+      m:restart()
+    end
+  end
+end
+
 -- Send writes to one member without waiting for responses.
 ---@param c faultline.cluster
 ---@param m faultline.member

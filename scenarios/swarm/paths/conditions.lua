@@ -1,7 +1,6 @@
 -- What else may go on while a path changes the state, and while the member's state is used. Each begins at such a
 -- moment, and ends by itself.
 
-local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 local state = require "paths.state"
 local traffic = require "etcd.traffic"
@@ -63,7 +62,7 @@ all.dropped_proposals = {
     if not lease then return end
     local due = now() + ttl
     table.insert(on.data.leases.short, lease)
-    cli:put("leased-expiring", new_value(), { lease = lease })
+    cli:put("leased-expiring", unique_value(), { lease = lease })
 
     local function stall()
       sleep(math.max(0, due - E / 4 - now()))

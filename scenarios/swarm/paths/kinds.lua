@@ -12,7 +12,6 @@
 
 local api = require "etcd.api"
 local leases = require "workloads.leases"
-local new_value = require "programs.new_value"
 local state = require "paths.state"
 local values = require "etcd.requests.values"
 
@@ -39,13 +38,13 @@ local all = { members = require "paths.members" }
 local KEY_NAMES = { "keys-kept", "keys-updated", "keys-deleted", "keys-recreated" }
 
 ---@type fun(name: string): any[]
-local function put(name) return { "put", "keys-" .. name, new_value() } end
+local function put(name) return { "put", "keys-" .. name, unique_value() } end
 
 ---@param on swarm.path_state
 ---@param keys table
 ---@return integer? revision one that suits a compaction
 local function write_keys(on, keys)
-  on:write { put "updated", put "deleted", put "recreated", HAS_REVISIONS and put(new_value()) or nil }
+  on:write { put "updated", put "deleted", put "recreated", HAS_REVISIONS and put(unique_value()) or nil }
   on:write { put "updated", { "delete", "keys-recreated" } }
   on:write { put "recreated" }
   if not HAS_REVISIONS then return on:write { { "delete", "keys-deleted" } } end
@@ -193,7 +192,7 @@ local function through(cli, lease)
 end
 
 ---@type fun(name: string, lease: faultline.lease?): any[]
-local function leased(name, lease) return { "put", "leased-" .. name, new_value(), { lease = lease } } end
+local function leased(name, lease) return { "put", "leased-" .. name, unique_value(), { lease = lease } } end
 
 ---@type fun(on: swarm.path_state, ttl: number): faultline.lease?
 local function grant(on, ttl) return on:must("a grant", on.root, "grant", ttl) end
@@ -214,7 +213,7 @@ local function shuffle_leases(on, own)
     on:write {
       leased(old .. "detached"), leased(old .. "moved", new), leased(old .. "recreated"),
       leased(old .. "attached", new), { "delete", "leased-" .. old .. "deleted" },
-      HAS_REVISIONS and { "put", "leased-" .. old .. "kept", new_value(), { ignore_lease = true } } or nil,
+      HAS_REVISIONS and { "put", "leased-" .. old .. "kept", unique_value(), { ignore_lease = true } } or nil,
     }
     on:must("a revocation", through(on.root, doomed), "revoke")
     table.insert(own.revoked, doomed)
@@ -286,7 +285,7 @@ all.leases = {
   end,
   use = function(on, own)
     for _, lease in ipairs(HAS_REVISIONS and own.revoked or {}) do
-      refuses("a put with a revoked lease", on.own:put("leased-late", new_value(), { lease = lease.id }))
+      refuses("a put with a revoked lease", on.own:put("leased-late", unique_value(), { lease = lease.id }))
       refuses("the renewal of a revoked lease", on.own:lease(lease.id):keepalive())
     end
     if HAS_REVISIONS then
@@ -358,8 +357,8 @@ end
 local function work(user)
   for key in ("kept revoked granted narrowed second withdrawn dissolved never"):gmatch "%a+" do
     key = "private/" .. key
-    local requests = { { "get", key }, { "delete", key }, { "txn", { success = { { "put", key, new_value() } } } } }
-    user:put(key, new_value())
+    local requests = { { "get", key }, { "delete", key }, { "txn", { success = { { "put", key, unique_value() } } } } }
+    user:put(key, unique_value())
     api.batch(user, #requests, function(i) return table.unpack(requests[i]) end)
   end
   api.batch(user, #values.BOUNDARY_KEYS, function(i) return "get", values.BOUNDARY_KEYS[i] end)
@@ -402,7 +401,7 @@ all.accounts = {
     for _, name in ipairs(accounts.changed) do
       local ada, newcomer = on:new_client(on.m, name.ada, "old"), on:new_client(on.m, name.new, "new")
       work(ada)
-      on:must("a new user's write", newcomer, "put", "private/second", new_value())
+      on:must("a new user's write", newcomer, "put", "private/second", unique_value())
       refuses("a user name that is in use", on.own:add_user(name.new, "other"))
 
       administer(on, { -- A name that returns inherits nothing.
@@ -448,11 +447,11 @@ all.alarms = {
     expect(#listed == (alarms.raised and 1 or 0), "a member recovers the alarms")
     if alarms.raised then
       local during = alarms.raised == "CORRUPT" and " during a corruption alarm" or " during a space alarm"
-      refuses("a put" .. during, on.own:put("alarm", new_value()))
+      refuses("a put" .. during, on.own:put("alarm", unique_value()))
       refuses("a lease" .. during, on.own:grant(1*hour))
       on:must("the end of an alarm", on.own, "disarm")
     end
-    on:must("a put after the alarms are cleared", on.own, "put", "alarm", new_value())
+    on:must("a put after the alarms are cleared", on.own, "put", "alarm", unique_value())
   end,
 }
 

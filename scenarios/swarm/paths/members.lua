@@ -3,7 +3,6 @@
 
 local api = require "etcd.api"
 local configurations = require "etcd.configurations"
-local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 local state = require "paths.state"
@@ -193,7 +192,7 @@ local function try_bare_quorum(on)
   sleep(E)
   refuses("a removal that breaks the quorum", post(on, "remove", { ID = api.id(others[#others]) }))
   refuses("an addition that breaks the quorum", post(on, "add", { peerURLs = { url "absent3" } }))
-  on:must("a write with a bare quorum", on.root, "put", "quorum", new_value())
+  on:must("a write with a bare quorum", on.root, "put", "quorum", unique_value())
   for _, m in ipairs(spare) do m:restart() end
   on:forget_clients(spare)
 end

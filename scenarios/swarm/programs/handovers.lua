@@ -4,7 +4,6 @@
 local audits = require "audits"
 local bursts = require "programs.bursts"
 local faults = require "faults"
-local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
@@ -25,7 +24,7 @@ local write_count = 0
 local function send_writes(c, m, prefix, count)
   for _ = 1, count or choose { 1, random(BURST_UNIT, 3 * BURST_UNIT) } do
     write_count = write_count + 1
-    bursts.send(c, m, E, "put", prefix .. write_count % KEY_COUNT, new_value())
+    bursts.send(c, m, E, "put", prefix .. write_count % KEY_COUNT, unique_value())
   end
 end
 
@@ -39,7 +38,7 @@ local function draw_site(c, m)
   sleep(E / 2)
   for _, site in ipairs(m:lock_sites() or {}) do is_idle[site.name] = true end
 
-  bursts.send(c, m, E, "put", "sites", new_value()):await()
+  bursts.send(c, m, E, "put", "sites", unique_value()):await()
   for _, site in ipairs(m:lock_sites() or {}) do
     if not is_idle[site.name] then table.insert(list, site.name) end
   end

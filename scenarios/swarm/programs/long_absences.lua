@@ -1,8 +1,6 @@
 -- Absences that are large or long. A server that passes every short fault may still have a limit on its messages, as
 -- gRPC has at 4 MiB, or a pause between its connections that grows to minutes. The member then cannot return in time.
 
-local new_value = require "programs.new_value"
-
 local absences = {}
 
 local MISSED_BYTES_MIN = 8.5*MiB -- Twice gRPC's limit, since a server may compress it to half.
@@ -60,7 +58,7 @@ local function write_large_state(on, value_size)
   local count_max = math.min(LARGE_WRITES_MAX, 2 * MISSED_BYTES_MIN // size)
   while bytes < MISSED_BYTES_MIN and count < count_max and on:bytes_so_far() < bytes_max and not on.is_stuck do
     count, on.write_count = count + 1, on.write_count + 1
-    local key, value = "bulk" .. count, new_value()
+    local key, value = "bulk" .. count, unique_value()
     value = value .. letters:sub(1, math.max(0, size - #value))
     if count & (count - 1) == 0 then table.insert(on.quorums.keys, key) end
 

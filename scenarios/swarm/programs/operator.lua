@@ -3,8 +3,8 @@
 
 local audits = require "audits"
 local changes = require "faults.changes"
+local compound = require "faults.compound"
 local faults = require "faults"
-local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
@@ -69,17 +69,6 @@ function operator.change_members(swarm)
   end)
 end
 
--- Each member must recover what it had from its disk alone, which the final reads then show.
----@param c faultline.cluster
-local function restart_all(c)
-  for _, m in ipairs(in_service(c)) do
-    if m.alive then
-      m:crash()
-      m:restart()
-    end
-  end
-end
-
 ---@type table<string, fun(c: faultline.cluster, survivor: faultline.member)>
 local endings = {}
 
@@ -126,7 +115,7 @@ end
 ---@param m faultline.member
 ---@return fun() verify for the new cluster
 function operator.write_last(c, m)
-  local value = new_value()
+  local value = unique_value()
   local has_written = offers("registers") and c:client { endpoints = m }:put("last", value)
   sleep(2 * E) -- A backup may lag.
   return function()
@@ -145,7 +134,7 @@ end
 function operator.recover(swarm, ending)
   local c = swarm.c
   if not operator.recovers(c) then return record("skipped_endings", 1) end
-  if ending == "restart" then return restart_all(c) end
+  if ending == "restart" then return compound.restart(in_service(c)) end -- The final reads then show each disk.
 
   local survivor = c:leader() or in_service(c)[1]
   if ending == "idle_restart" then

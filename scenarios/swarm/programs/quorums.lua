@@ -2,7 +2,6 @@
 -- shows a follower's state. Most of these keys are written only once, so that no later write hides their fate.
 
 local bursts = require "programs.bursts"
-local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 
 local FILLER_KEYS = 12
@@ -48,7 +47,7 @@ function quorums:send(m, ...) return bursts.send(self.c, m, self.timeout, ...) e
 function quorums:offer(m, count)
   if m.paused or not m.alive then return nil end
   local key = "once" .. key_count + 1
-  local first = self:send(m, "put", key, new_value())
+  local first = self:send(m, "put", key, unique_value())
   sleep(2 * self.round_trip + 1*ms)
   if first.done and not first.value then return nil end
 
@@ -56,7 +55,7 @@ function quorums:offer(m, count)
   table.insert(self.keys, key)
   for _ = 2, count do
     filler_count = filler_count + 1
-    self:send(m, "put", "filler" .. filler_count % FILLER_KEYS, new_value())
+    self:send(m, "put", "filler" .. filler_count % FILLER_KEYS, unique_value())
   end
   return first
 end
@@ -68,7 +67,7 @@ function quorums:write(m)
   key_count = key_count + 1
   local key = "once" .. key_count
   table.insert(self.keys, key)
-  if not self:send(m, "put", key, new_value()):await() then return false end
+  if not self:send(m, "put", key, unique_value()):await() then return false end
   self.newest = key
   return true
 end

@@ -10,7 +10,6 @@
 
 local disk_errors = require "programs.disk_errors"
 local faults = require "faults"
-local new_value = require "programs.new_value"
 local operator = require "programs.operator"
 local padded_value = require "programs.padded_value"
 local passage = require "paths.passage"
@@ -284,7 +283,7 @@ function round:leave_behind(rest)
   if not self:write(leader) and offers("registers") then return nil end
   if self.number == 1 and self.swarm.kinds and leader then passage.change(self.swarm.kinds, leader) end
   for _ = 1, offers("registers") and interval <= 20 and interval + 5 or 0 do
-    if not self.clients[leader.name]:put("filler", new_value()) then break end
+    if not self.clients[leader.name]:put("filler", unique_value()) then break end
   end
   if not self.habits.compacts then return leader end
   shut_down(rest)

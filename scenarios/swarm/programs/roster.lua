@@ -4,7 +4,6 @@
 
 local compaction_requests = require "programs.compaction_requests"
 local compound = require "faults.compound"
-local new_value = require "programs.new_value"
 local operator = require "programs.operator"
 local quorums = require "programs.quorums"
 local setup = require "sequences.setup"
@@ -144,7 +143,7 @@ function roster:write_past_compaction()
   for wave = 1, FILLER_COUNT // WAVE do
     if self.is_stuck then return end
     local handles = {}
-    for slot = 1, WAVE do handles[slot] = self.quorums:send(self:leader(), "put", "filler" .. slot, new_value()) end
+    for slot = 1, WAVE do handles[slot] = self.quorums:send(self:leader(), "put", "filler" .. slot, unique_value()) end
     for _, handle in ipairs(handles) do handle:await() end
     if wave == 1 and not handles[1].value then self:serve(self.voters) end
   end

@@ -5,7 +5,6 @@ local compaction = require "programs.compaction"
 local compaction_requests = require "programs.compaction_requests"
 local compaction_search = require "programs.compaction_search"
 local compound = require "faults.compound"
-local new_value = require "programs.new_value"
 local operator = require "programs.operator"
 local passage = require "paths.passage"
 local quorums = require "programs.quorums"
@@ -61,7 +60,7 @@ cluster.__index = cluster
 -- Random digits keep a compressed snapshot large.
 ---@type fun(size: integer): string
 local function large_value(size)
-  local parts = { new_value() }
+  local parts = { unique_value() }
   for i = 2, size // 7 do parts[i] = ("%07x"):format(random(0, 0xfffffff)) end
   return table.concat(parts)
 end
@@ -123,7 +122,7 @@ function cluster:fill(members, limit, is_done)
     wave = wave + 1
     for slot = 1, math.min(WAVE, last - self.write_count) do
       local stays = slot == 1 and wave & (wave - 1) == 0
-      handles[slot] = self:send(stays and "kept" .. self.write_count or "filler" .. slot, new_value())
+      handles[slot] = self:send(stays and "kept" .. self.write_count or "filler" .. slot, unique_value())
     end
 
     for _, handle in ipairs(handles) do
@@ -138,7 +137,7 @@ end
 ---@param generation integer
 function cluster:change_old_keys(generation)
   if self.is_stuck then return end
-  self:send("changed", new_value()):await()
+  self:send("changed", unique_value()):await()
   for number = 1, LARGE_COUNT, 3 do self:send("large" .. number, large_value(self.value_size)):await() end
   if offers("delete") then self:send("deleted" .. generation):await() end
 
@@ -276,7 +275,7 @@ function cluster:probe(members, within)
   local handles = {}
   for i, m in ipairs(members) do
     if not m.alive then return nil end
-    handles[i] = self.quorums:send(m, "put", "catch-up", new_value())
+    handles[i] = self.quorums:send(m, "put", "catch-up", unique_value())
   end
 
   self.write_count = self.write_count + 1
@@ -363,7 +362,7 @@ function cluster:write_first_keys()
     sleep(100*ms)
   end)
   for _, key in ipairs { "changed", "deleted1", "deleted2" } do
-    if not self.is_stuck then self:send(key, new_value()):await() end
+    if not self.is_stuck then self:send(key, unique_value()):await() end
   end
   sleep(E / 2)
 end

@@ -18,7 +18,6 @@ local compound = require "faults.compound"
 local disk_names = require "programs.disk_names"
 local faults = require "faults"
 local long_absences = require "programs.long_absences"
-local new_value = require "programs.new_value"
 local passage = require "paths.passage"
 local quorums = require "programs.quorums"
 local setup = require "sequences.setup"
@@ -308,7 +307,7 @@ local function read_after_each_write(on)
   if on.interval then count = math.min(count, 2 * on.interval) end
   for _ = 1, count do
     if on.is_stuck then return end
-    if not on:send("filler1", new_value()):await() then on:require_service(members) end
+    if not on:send("filler1", unique_value()):await() then on:require_service(members) end
     sleep(E / 10)
     on:require_read(members)
   end

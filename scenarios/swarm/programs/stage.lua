@@ -3,7 +3,6 @@
 
 local bursts = require "programs.bursts"
 local compound = require "faults.compound"
-local new_value = require "programs.new_value"
 local padded_value = require "programs.padded_value"
 local setup = require "sequences.setup"
 local sides = require "sides"
@@ -155,7 +154,7 @@ function stage:write(m)
   for _ = 1, 3 do
     write_count = write_count + 1
     local client, number = self.clients[m.name], tostring(write_count)
-    if client:put(KEY .. number, new_value(number)) and client:put(KEY, new_value(number)) then return true end
+    if client:put(KEY .. number, unique_value(number)) and client:put(KEY, unique_value(number)) then return true end
     sleep(E / 4)
   end
   return false
@@ -166,7 +165,7 @@ end
 function stage:send_writes(m, count)
   for _ = 1, offers("registers") and self.clients[m.name] and count or 0 do
     write_count = write_count + 1
-    local key, value = KEY .. write_count, new_value(tostring(write_count))
+    local key, value = KEY .. write_count, unique_value(tostring(write_count))
     if offers("revisions") or count == 1 then
       self.clients[m.name]:async("put", key, value)
     else
@@ -191,7 +190,7 @@ end
 ---@return faultline.handle
 function stage:begin_write(m)
   write_count = write_count + 1
-  return bursts.send(self.c, m, math.max(5*s, 8 * E), "put", KEY .. write_count, new_value(tostring(write_count)))
+  return bursts.send(self.c, m, math.max(5*s, 8 * E), "put", KEY .. write_count, unique_value(tostring(write_count)))
 end
 
 ---@param members faultline.member[]

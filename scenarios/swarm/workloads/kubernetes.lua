@@ -1,8 +1,6 @@
 -- How Kubernetes uses etcd: list, then watch from the listed revision; update and delete by
 -- compare-and-swap; attach some objects to leases; compact periodically.
 
-local new_value = require "programs.new_value"
-
 local kubernetes = {}
 
 local FIRST, LAST = "/registry/pods/", "/registry/pods0"
@@ -54,7 +52,7 @@ function kubernetes.run(swarm, cli)
     local key = FIRST .. random(6)
     local lease = random(10) == 1 and cli:grant(3*s) or nil
     local write = cache[key] and random(3) == 1 and { "delete", key }
-      or { "put", key, new_value(now()), { lease = lease } }
+      or { "put", key, unique_value(now()), { lease = lease } }
     local reply = cli:txn { compare = { { key, "mod", "=", cache[key] or 0 } }, success = { write },
                             failure = { { "get", key } } }
     if reply and now() - compacted_at > 2*s then

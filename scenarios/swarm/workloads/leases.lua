@@ -1,8 +1,6 @@
 -- Performs random operations on leases and their keys. It expects nothing: the checker `lease` reads each lease at both
 -- of its ends.
 
-local new_value = require "programs.new_value"
-
 local leases = { LONG_TTL = 1*hour }
 
 local BURST_COUNT = 20
@@ -23,12 +21,12 @@ end
 ---@return string[] keys
 ---@return string value of the first key
 function leases.hold(client, ttl, count)
-  local lease, keys, value = client:grant(ttl), {}, new_value()
+  local lease, keys, value = client:grant(ttl), {}, unique_value()
   -- A driver that emulates leases, as with a TTL on each key, may know only the life of a single key.
   if lease and lease:emulated() then count = 1 end
   for _ = 1, lease and (count or 1) or 0 do
     local key = new_key()
-    if not client:put(key, #keys == 0 and value or new_value(), { lease = lease }) then break end
+    if not client:put(key, #keys == 0 and value or unique_value(), { lease = lease }) then break end
     table.insert(keys, key)
   end
   return #keys > 0 and lease or nil, keys, value
@@ -69,15 +67,15 @@ local ON_LEASE = {
 ---@type fun(held: swarm.held_lease)[]
 local ON_KEYS = {
   function(held)
-    held.key, held.value = new_key(), new_value()
+    held.key, held.value = new_key(), unique_value()
     held.client:put(held.key, held.value, { lease = held.lease })
   end,
-  function(held) held.client:put(held.key, new_value()) end,
+  function(held) held.client:put(held.key, unique_value()) end,
   function(held) held.client:put(held.key, held.value) end,
-  function(held) held.client:put(held.key, new_value(), { lease = held.client:grant(3 * held.ttl) or nil }) end,
+  function(held) held.client:put(held.key, unique_value(), { lease = held.client:grant(3 * held.ttl) or nil }) end,
   function(held)
     if offers("delete") then held.client:delete(held.key) end
-    held.client:put(held.key, new_value())
+    held.client:put(held.key, unique_value())
   end,
 }
 

@@ -1,8 +1,6 @@
 -- The operations of clients. They use three keys, so that they meet, and aim their revisions at compactions and
 -- deletions, where the store's behaviour changes. None expects anything: the checkers see the replies.
 
-local new_value = require "programs.new_value"
-
 local KEYS, FIRST_KEY, KEYS_END = { "k/a", "k/b", "k/c" }, "k/", "k0"
 local FLOOD_WRITES = 200 -- More than a small queue holds.
 local WATCHES_MAX = 12
@@ -40,7 +38,7 @@ local function change_of(task, key)
   local options = {}
   if state.uses.leases and task.dice:one_in(3) then options.lease = state.lease end
   state.is_present[key] = true
-  return { "put", key, new_value(), options }
+  return { "put", key, unique_value(), options }
 end
 
 ---@param task episodes.task
@@ -142,7 +140,7 @@ local function grant(task, m, ttl)
   if not lease then return false end
 
   state.lease, state.is_present[key] = lease, true
-  note_revision(state, state.clients[m]:put(key, new_value(), { lease = lease }))
+  note_revision(state, state.clients[m]:put(key, unique_value(), { lease = lease }))
   return lease
 end
 
@@ -280,7 +278,7 @@ all.authenticate = {
     local user = state.users[m]
     for _, key in ipairs(dice:shuffle(KEYS)) do
       user:get(key, { serializable = dice:one_in(3) })
-      if dice:one_in(2) then note_revision(state, user:put(key, new_value())) end
+      if dice:one_in(2) then note_revision(state, user:put(key, unique_value())) end
     end
   end,
 }

@@ -2,7 +2,6 @@
 -- checker decides reads, writes and watches; what it does not cover has expectations here.
 
 local api = require "etcd.api"
-local new_value = require "programs.new_value"
 
 local refuses = api.refuses
 
@@ -29,12 +28,13 @@ local function try_edges(user)
   for key in ("abcd"):gmatch "." do
     key = "access/" .. key
     local requests = {
-      { "get", key }, { "put", key, new_value() }, { "put", key, new_value(), { prev_kv = true } }, { "delete", key },
+      { "get", key }, { "put", key, unique_value() }, { "put", key, unique_value(), { prev_kv = true } },
+      { "delete", key },
       { "delete", key, key .. "0", { prev_kv = true } }, { "range", key, "access/f" }, { "delete", key, "access/f" },
       { "range", key, "\0" },
       { "txn", { compare = { { key, "version", ">", 0 } }, success = { { "get", "access/e" } } } },
       { "txn", { success = { { "get", key } } } }, { "txn", { success = { { "delete", key } } } },
-      { "txn", { compare = { { "access/e", "version", "<", 0 } }, failure = { { "put", key, new_value() } } } },
+      { "txn", { compare = { { "access/e", "version", "<", 0 } }, failure = { { "put", key, unique_value() } } } },
     }
     api.batch(user, #requests, function(i) return table.unpack(requests[i]) end)
     local watch = user:watch(key, { ["end"] = choose { key .. "0", "access/f" } })
@@ -50,7 +50,7 @@ all.changed_permissions = {
     local function change(method, ...)
       root[method](root, ...)
       user:get("access/e")
-      user:put("access/e", new_value())
+      user:put("access/e", unique_value())
     end
     root:grant_permission("bob", "read", "access/a", "access/c")
     root:grant_permission("bob", "write", "access/b", "access/d")
@@ -103,10 +103,10 @@ all.credentials = {
   run = function(on)
     local root, user = enrol(on, "eve")
     local lease = root:grant(1*hour)
-    if not (user and lease and root:put("access/other", new_value(), { lease = lease })) then return false end
+    if not (user and lease and root:put("access/other", unique_value(), { lease = lease })) then return false end
     root:grant_permission("eve", "readwrite", "access/own")
     root:grant_permission("eve", "read", "access/other")
-    refuses("a put with the lease of another user's key", user:put("access/own", new_value(), { lease = lease.id }))
+    refuses("a put with the lease of another user's key", user:put("access/own", unique_value(), { lease = lease.id }))
     refuses("the revocation of another user's key", user:lease(lease.id):revoke())
     for _, call in ipairs {
       { "add_user", "friend", "secret" }, { "add_role", "friend" }, { "grant_role", "eve", "eve" },

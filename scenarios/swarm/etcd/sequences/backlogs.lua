@@ -1,7 +1,6 @@
 -- etcd works in batches, and a light workload never fills one. These sequences cross the batches' limits.
 
 local api = require "etcd.api"
-local new_value = require "programs.new_value"
 local padded_value = require "programs.padded_value"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -33,7 +32,7 @@ end
 ---@param cli faultline.client
 ---@return any is_done
 local function discard(cli)
-  local revision = cli:delete("backlog/", "backlog0") and cli:put("backlog", new_value())
+  local revision = cli:delete("backlog/", "backlog0") and cli:put("backlog", unique_value())
   return revision and cli:compact(revision)
 end
 
@@ -42,7 +41,7 @@ all.watch_backlog = {
   state = "watches were more than a batch of revisions behind", voters = 1, applies = has_room(10),
   run = function(on)
     local cli, slow = on:patient_client(on.leader), on:patient_client(on.leader)
-    local first, blocked = cli:put("backlog/first", new_value()), watch(slow, { prev_kv = true })
+    local first, blocked = cli:put("backlog/first", unique_value()), watch(slow, { prev_kv = true })
     if not first then return false end
     local absent = { table.unpack(on.followers, 1, #on.followers // 2) }
     for _, m in ipairs(absent) do m:pause() end
@@ -50,14 +49,14 @@ all.watch_backlog = {
     for _ = 1, 4 do cli:put("backlog/large", padded_value(48*KiB)) end -- Fills the stream's window.
     for _ = 0, WATCH_BATCH_REVISIONS // 150 do
       api.batch(cli, 150, function(i)
-        local puts = { { "put", "backlog/a" .. i % 3, new_value() }, { "put", "backlog/b", new_value() } }
+        local puts = { { "put", "backlog/a" .. i % 3, unique_value() }, { "put", "backlog/b", unique_value() } }
         return "txn", { success = puts }
       end)
     end
     local late = watch(cli, { rev = first })
     slow:resume()
     for _, m in ipairs(absent) do m:resume() end
-    local last = cli:put("backlog/last", new_value())
+    local last = cli:put("backlog/last", unique_value())
     local has_caught_up = last and api.drain(late, last) and api.drain(blocked, last)
     discard(cli)
     return has_caught_up
@@ -69,8 +68,8 @@ all.many_watches = {
   state = "more watches were behind than etcd serves at once", voters = 1,
   run = function(on)
     local cli, watches, opened = on:patient_client(on.followers[1] or on.leader), {}, 0
-    local function write() api.batch(cli, 6, function(i) return "put", "many/" .. i, new_value() end) end
-    local first, count = cli:put("many/0", new_value()), WATCHES_PER_SYNC + 30
+    local function write() api.batch(cli, 6, function(i) return "put", "many/" .. i, unique_value() end) end
+    local first, count = cli:put("many/0", unique_value()), WATCHES_PER_SYNC + 30
     if not first then return false end
     write()
     for i = 1, count do
@@ -99,10 +98,10 @@ all.large_history = {
   run = function(on)
     local m, puts = on.followers[1] or on.leader, {}
     local cli, own = on:patient_client(on.leader), on:patient_client(m)
-    for i = 1, TRANSACTION_OPERATIONS do puts[i] = { "put", "backlog/" .. i, new_value() } end
-    local first, count = cli:put("backlog/first", new_value()), DATABASE_BATCH_ROWS // #puts + 2
+    for i = 1, TRANSACTION_OPERATIONS do puts[i] = { "put", "backlog/" .. i, unique_value() } end
+    local first, count = cli:put("backlog/first", unique_value()), DATABASE_BATCH_ROWS // #puts + 2
     local last = api.batch(cli, count, function() return "txn", { success = puts } end)
-      and own:put("backlog/last", new_value())
+      and own:put("backlog/last", unique_value())
     if not (first and last and m:defrag()) then return false end
     stage.reboot { m }
     on.c:await_healthy { within = 60*s }
@@ -113,7 +112,7 @@ all.large_history = {
     if not discard(own) then return false end
     eventually(function()
       sleep(500*ms)
-      return m:defrag() and own:put("backlog", new_value()) and m.database < size / 2
+      return m:defrag() and own:put("backlog", unique_value()) and m.database < size / 2
     end)
     return true
   end,
@@ -146,7 +145,7 @@ all.lease_queue = {
     local c, cli, leases, longest = on.c, on:patient_client(on.leader), {}, math.ceil(1.5 * E) + 1
     for i = 1, 9 do
       leases[i] = cli:grant(i == 1 and 1*hour or random(longest - 1, longest))
-      if not (leases[i] and cli:put("queued/" .. i, new_value(), { lease = leases[i] })) then return false end
+      if not (leases[i] and cli:put("queued/" .. i, unique_value(), { lease = leases[i] })) then return false end
     end
     cli:watch("queued/", { ["end"] = "queued0" })
     leases[2]:auto(true)

@@ -2,7 +2,6 @@
 -- machines, which all must still be members.
 
 local features = require "etcd.features"
-local new_value = require "programs.new_value"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
@@ -59,7 +58,7 @@ all.new_token = {
   end,
   run = function(on)
     local c, old, old_id = on.c, on.leader, on.leader.cluster_id
-    local has_written = on:patient_client(old):put(KEY, new_value())
+    local has_written = on:patient_client(old):put(KEY, unique_value())
     c:declare { tolerance = "lossy", intends = { "several_clusters" } }
     old:crash()
     wipe(on.followers)
@@ -88,7 +87,7 @@ all.mismatched_bootstrap = {
     c:declare { tolerance = "lossy", intends = { "several_clusters", "refused_start" } }
     wipe(c:members())
     c:bootstrap { token = new_token(), member = { [2] = { token = new_token() }, [3] = { peers = { 1, 3 } } } }
-    expect(not c:client { timeout = 3*s + 4 * E }:put(KEY, new_value()), "members that disagree form no cluster")
+    expect(not c:client { timeout = 3*s + 4 * E }:put(KEY, unique_value()), "members that disagree form no cluster")
 
     local ids = {}
     for _, m in ipairs(c:members()) do

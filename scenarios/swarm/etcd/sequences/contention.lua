@@ -4,7 +4,6 @@
 local administration = require "etcd.administration"
 local api = require "etcd.api"
 local interleavings = require "programs.interleavings"
-local new_value = require "programs.new_value"
 local padded_value = require "programs.padded_value"
 local schema = require "etcd.requests.schema"
 local values = require "etcd.requests.values"
@@ -82,7 +81,8 @@ local function prepare(cli, object, focus, has_auth)
     cli:grant_role(NAME, NAME)
     cli:grant_permission(NAME, "readwrite", KEY)
   end
-  focus.revision = cli:put(KEY, new_value(), { lease = object == "lease" and focus.leases[1] or nil }) or focus.revision
+  focus.revision = cli:put(KEY, unique_value(), { lease = object == "lease" and focus.leases[1] or nil })
+    or focus.revision
 end
 
 -- Two or three requests meet, through one member or several. Meanwhile a bystander reads the key, and its watch
@@ -120,7 +120,7 @@ local function contend(on, m, object, focus, has_holds)
   reader:get(KEY)
 
   if not watch then return end
-  local revision = on.clients[m.name]:put(KEY, new_value())
+  local revision = on.clients[m.name]:put(KEY, unique_value())
   if revision then api.drain(watch, revision) end
   watch:cancel()
 end
@@ -208,7 +208,7 @@ all.full_store = {
     -- etcd compares the size of its last commit, so a burst of writes overshoots the quota.
     api.batch(cli, 8, function(i) return "put", "full/" .. i, padded_value(on.swarm.world.cluster.quota // 6) end)
     sleep(on.swarm.world.cluster.commit_interval or 200*ms)
-    local is_full = not cli:put(KEY, new_value())
+    local is_full = not cli:put(KEY, unique_value())
     for _ = 1, 2 * ROUNDS do contend(on, m, "key", focus, false) end
 
     eventually(function()
@@ -218,7 +218,7 @@ all.full_store = {
       for _, member in ipairs(on.c:members()) do
         if member.alive then member:defrag() end
       end
-      return cli:disarm() and cli:put(KEY, new_value()) and cli:delete(KEY)
+      return cli:disarm() and cli:put(KEY, unique_value()) and cli:delete(KEY)
     end, { every = E, within = 60*s })
     return is_full
   end,
@@ -233,19 +233,19 @@ local FOLLOW_UPS = {
     if not lease then return end
     local known = second:lease(lease.id)
     choose {
-      function() second:put(KEY, new_value(), { lease = known }) end,
+      function() second:put(KEY, unique_value(), { lease = known }) end,
       function() known:keepalive() end,
       function() known:ttl() end,
     }()
     return known:revoke()
   end,
   function(first, second)
-    local revision = first:put(KEY, new_value())
+    local revision = first:put(KEY, unique_value())
     if not revision then return end
     choose {
       function() second:get(KEY, { rev = revision }) end,
       function()
-        second:txn { compare = { { KEY, "mod", "=", revision } }, success = { { "put", KEY, new_value() } } }
+        second:txn { compare = { { KEY, "mod", "=", revision } }, success = { { "put", KEY, unique_value() } } }
       end,
       function()
         local watch = second:watch(KEY, { rev = revision })

@@ -2,7 +2,6 @@
 
 local administration = require "etcd.administration"
 local api = require "etcd.api"
-local new_value = require "programs.new_value"
 local sequences = require "programs.sequences"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -110,7 +109,7 @@ all.learner_in_minority = {
     learner = learner or administration.add(c, { learner = true })
     if stage.await(E, function() return learner.role == "learner" end) then
       local client = c:client { endpoints = learner, timeout = E / 4 }
-      api.refuses("a write on a learner", client:put("learner", new_value()))
+      api.refuses("a write on a learner", client:put("learner", unique_value()))
       api.refuses("a transfer to a learner", c:move_leader(learner))
     end
     local is_reached = sequences.all.paused_leader.run(on)

@@ -1,7 +1,6 @@
 -- Requests that etcd must refuse, and their valid neighbours. The checkers see to it that a refusal has no effect.
 
 local api = require "etcd.api"
-local new_value = require "programs.new_value"
 local padded_value = require "programs.padded_value"
 local tour = require "etcd.tour"
 
@@ -17,7 +16,7 @@ local all = {}
 ---@param what string
 ---@param ... any[] operations
 local function refuses_everywhere(cli, what, ...)
-  local operations = { { "put", "refused/before", new_value() }, ... }
+  local operations = { { "put", "refused/before", unique_value() }, ... }
   refuses(what, cli:txn { success = operations })
   refuses(what, cli:txn { compare = NEVER, failure = operations })
   refuses(what, cli:txn { success = { { "txn", { compare = NEVER, failure = operations } } } })
@@ -26,7 +25,7 @@ end
 ---@param c faultline.cluster
 ---@param cli faultline.client
 local function try_transactions(c, cli)
-  local put, gets = { "put", "refused/k", new_value() }, {}
+  local put, gets = { "put", "refused/k", unique_value() }, {}
   refuses_everywhere(cli, "two puts of one key", put, put)
   refuses_everywhere(cli, "two puts of one key", put, { "txn", { [choose { "success", "failure" }] = { put } } })
   refuses_everywhere(cli, "a put of a deleted key", put, { "delete", "refused/k" })
@@ -44,7 +43,7 @@ all.invalid_requests = {
   state = "invalid reads, writes and compactions were refused", voters = 1,
   run = function(on)
     local cli = on:patient_client(choose { on.leader, on.followers[1] })
-    local gone, revision = cli:grant(1*hour), cli:put("refused/k", new_value())
+    local gone, revision = cli:grant(1*hour), cli:put("refused/k", unique_value())
     if not (gone and gone:revoke() and revision and cli:compact(revision)) then return false end
     for what, put in pairs {
       ["an empty key"] = { "", "x", {} },
@@ -78,10 +77,10 @@ all.invalid_requests = {
 ---@param cli faultline.client
 ---@param when string
 local function refuses_growth(cli, when)
-  refuses("a put " .. when, cli:put("alarm", new_value()))
+  refuses("a put " .. when, cli:put("alarm", unique_value()))
   refuses("a lease " .. when, cli:grant(1*hour))
-  refuses("a put " .. when, cli:txn { success = { { "put", "alarm", new_value() } } })
-  refuses("a put " .. when, cli:txn { compare = NEVER, failure = { { "put", "alarm", new_value() } } })
+  refuses("a put " .. when, cli:txn { success = { { "put", "alarm", unique_value() } } })
+  refuses("a put " .. when, cli:txn { compare = NEVER, failure = { { "put", "alarm", unique_value() } } })
 end
 
 all.alarms = {
@@ -106,7 +105,7 @@ all.alarms = {
       refuses("a deletion during a corruption alarm", cli:delete("sequence1"))
     end
     disarm()
-    return accepts("a put after the alarms are cleared", cli:put("alarm", new_value())) and is_raised
+    return accepts("a put after the alarms are cleared", cli:put("alarm", unique_value())) and is_raised
   end,
 }
 
@@ -119,7 +118,7 @@ all.over_quota = {
     for _, request in ipairs(requests) do
       local result, err = cli:async(table.unpack(request)):await()
       refuses("a write above the quota", result)
-      if err.code == "no space" then refuses("a put during a space alarm", cli:put("alarm", new_value())) end
+      if err.code == "no space" then refuses("a put during a space alarm", cli:put("alarm", unique_value())) end
       eventually(function() return cli:disarm() end, { every = E })
     end
     return true
@@ -135,7 +134,7 @@ all.automatic_compaction = {
   run = function(on)
     local cli, period, writes = on:patient_client(on.leader), on.swarm.world.cluster.compact_period, {}
     eventually(function()
-      local sent, revision = now(), cli:put("retained", new_value())
+      local sent, revision = now(), cli:put("retained", unique_value())
       if revision then writes[#writes + 1] = { sent = sent, revision = revision } end
       if #writes < 4 then return false end
       local recent = writes[#writes - 2]
@@ -198,10 +197,10 @@ local function reuse_lease_id(cli, post, id)
     local request = { ID = id, TTL = round * 3600 }
     if not post("lease/grant", request) then return end
     refuses("a lease id that is in use", post("lease/grant", request))
-    cli:put("rare/leased" .. round, new_value(), { lease = id })
+    cli:put("rare/leased" .. round, unique_value(), { lease = id })
     cli:lease(id):ttl { keys = true }
     if not cli:lease(id):revoke() then return end
-    cli:put("rare/leased1", new_value())
+    cli:put("rare/leased1", unique_value())
   end
 end
 
@@ -228,8 +227,8 @@ all.rare_calls = {
   run = function(on)
     local cli = on:patient_client(on.leader)
     local function post(path, body) return api.post(on.swarm, on.leader, path, body) end
-    api.batch(cli, 8, function() return "put", "rare/" .. random(5), new_value() end)
-    local revision = cli:put("rare/3", new_value())
+    api.batch(cli, 8, function() return "put", "rare/" .. random(5), unique_value() end)
+    local revision = cli:put("rare/3", unique_value())
     if not revision then return false end
     for _, bound in ipairs { "min_mod", "max_mod", "min_create", "max_create" } do
       for limit = 0, 2 do
