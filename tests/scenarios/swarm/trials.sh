@@ -54,7 +54,8 @@ return d' >d.lua
 gives 1 'violated  *a cluster starts, with a crash at a step' fuzz --server d.lua --seeds 10 --jobs 1
 
 test_case "a few crash runs are spread over a long first start"
-echo 'local d = require "quorum_driver"; local start = d.start
+cat >d.lua <<'LUA'
+local d = require "quorum_driver"; local start = d.start
 d.programs[2], d.cluster = "sh", { members = 1 }
 function d.start(m)
   m.is_spoilt = read_file("/data/o") and not read_file("/data/u")
@@ -62,6 +63,7 @@ function d.start(m)
   return start(m)
 end
 function d.ready(m) return not m.is_spoilt and tcp(m, 80) end
-return d' >d.lua
+return d
+LUA
 gives 1 'violated  *a cluster starts, with a crash at a step' fuzz --server d.lua --seeds 10 --jobs 1 --filter 'with a crash'
 finish
