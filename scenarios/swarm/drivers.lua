@@ -9,6 +9,7 @@ local chains = require "programs.chains"
 local choices = require "choices"
 local compaction_requests = require "programs.compaction_requests"
 local degradations = require "programs.degradations"
+local dimensions = require "dimensions"
 local disk_errors = require "programs.disk_errors"
 local disk_names = require "programs.disk_names"
 local faults = require "faults"
@@ -171,7 +172,8 @@ local is_short, has_short = choices.length("ssLssLs", has_activity) -- Long seed
 local SHORT_DURATION = 5 -- Election timeouts of random faults.
 
 -- A user who tunes the sequences or the random faults wants them in every seed.
-local is_tuned = sequences.declare() or are_pinned
+local is_varied = dimensions.declare()
+local is_tuned = sequences.declare() or are_pinned or is_varied
   or choices.first_given { "ending", "duration", "triggered", "chains" }
 declare_param("ending", { values = { "none", "restart", "idle_restart", "restore", "force_new_cluster" } })
 choices.first_given { "lasting_holds", "compactions", "tour" }
@@ -374,7 +376,7 @@ local function run_after_boot(c)
     return
   end
 
-  local chosen = sequences.choose(draw_sequences(swarm, slot, may_take_turns))
+  local chosen = sequences.choose(c, draw_sequences(swarm, slot, may_take_turns), not (is_short or is_tuned))
   local has_only_sequence = is_short and #chosen > 0 and not is_tuned
   local ending = operator.draw_ending(c, are_pinned or has_only_sequence)
   for _, name in ipairs(chosen) do

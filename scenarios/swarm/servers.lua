@@ -12,6 +12,7 @@ local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
 local choices = require "choices"
 local configurations = require "etcd.configurations"
+local dimensions = require "dimensions"
 local endings = require "etcd.endings"
 local faults = require "faults"
 local features = require "etcd.features"
@@ -76,6 +77,7 @@ local has_activity = choices.first_given {
 
 -- The first pass needs clusters of its own, and idle minutes that only a simulation makes cheap.
 local are_paths_named = passage.declare() or choices.first_given { "condition", "timer" }
+if dimensions.declare() and not declare_param("sequence", {}) then are_paths_named = true end
 local has_own_boots = choices.first_given { "length", "members", "learners", "discovery", "seeds_per_boot" }
   or offers("native") or cluster_description()
 local has_first_pass = not (are_paths_named or has_activity or has_own_boots)
@@ -280,7 +282,7 @@ end
 ---@param seed swarm.planned_seed
 local function run_planned(swarm, seed)
   for name in (seed.features or ""):gmatch "[^,]+" do features.work(swarm.c, name) end
-  schedule.run(swarm, sequences.choose { seed.sequence }, not is_plain)
+  schedule.run(swarm, sequences.choose(swarm.c, { seed.sequence }, not is_plain), not is_plain)
   audits.run(swarm.c, audits.draw(true))
   run_ending(swarm, param("ending", planned_ending(seed)))
 end
@@ -293,7 +295,7 @@ local function run_random(swarm)
   -- A prepared feature is about to reach its moment, and makes restarts expensive.
   local wants_sequences = not (is_tuned or are_turns_named) and #needs.preparations == 0
   local drawn = wants_sequences and schedule.draw(swarm, needs.sequences, is_short, has_first_pass)
-  local scripted = sequences.choose(drawn or {})
+  local scripted = sequences.choose(c, drawn or {}, wants_sequences and not (is_short or are_sequences_named))
   if is_short and #scripted > 0 then ending = "none" end
   ending = param("ending", ending)
   schedule.run(swarm, scripted, wants_sequences and not is_short)
@@ -343,8 +345,9 @@ scenario "swarm: server processes" {
     if has_paths then
       local on = path_seeds.boot(faults.begin(c, world, {}), is_plain)
       c:end_boot()
-      local first = is_planned and first_pass.draw_seed(boot).path or "any"
-      return path_seeds.run(on, is_plain and first or first .. ",any", not (is_plain or are_paths_named))
+      local seed = is_planned and first_pass.draw_seed(boot) or { path = "any" }
+      local paths = is_plain and seed.path or seed.path .. ",any"
+      return path_seeds.run(on, paths, not (is_plain or are_paths_named), is_plain and seed.dimensions or nil)
     end
 
     for _, prepare in ipairs(needs.preparations) do prepare(c) end

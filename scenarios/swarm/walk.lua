@@ -9,6 +9,7 @@ if requested_faults() and requested_faults() ~= "all" then return end -- The use
 local audits = require "audits"
 local changes = require "faults.changes"
 local choices = require "choices"
+local dimensions = require "dimensions"
 local episodes = require "faults.episodes"
 local passage = require "paths.passage"
 local setup = require "sequences.setup"
@@ -18,7 +19,8 @@ local HEARTBEAT, ELECTION = 400*ms, 2*s -- Heartbeats dominate the cost of an ex
 local FAULTS_MAX, ADDITIONS_MAX = 3, 2
 
 audits.declare()
-local are_paths_named = passage.declare()
+local is_varied = dimensions.declare()
+local are_paths_named = passage.declare() or is_varied
 
 -- Each occurs as often as its weight. The other turns of a round have none.
 local EPISODES = {

@@ -11,6 +11,7 @@ local first_pass = { TAG = "first-pass:40/100" }
 
 ---@class swarm.planned_seed
 ---@field path? string
+---@field dimensions? table<string, any> those of its path in the plain pass
 ---@field sequence? string
 ---@field ending? string
 ---@field features? string those whose work it shows
@@ -38,8 +39,8 @@ local BOOTS = {
   },
   {
     options = { members = 4, features = OF_PATHS, compaction_batch = 2 }, has_paths = true,
-    { path = "crash_after_installation" }, { path = "changed_cluster" }, { path = "restore" },
-    { path = "power_loss_of_all" },
+    { path = "crash_after_installation", dimensions = { second_fault = "down" } },
+    { path = "changed_cluster" }, { path = "restore" }, { path = "power_loss_of_all", dimensions = { size = 200 } },
   },
   {
     options = { members = 3, features = "progress_notify,short_log", compaction_batch = 2 },
@@ -50,8 +51,8 @@ local BOOTS = {
   },
   {
     options = { members = 3, features = "short_log" }, has_paths = true,
-    { path = "join_by_entries" }, { path = "join_by_snapshot" }, { path = "interrupted_installation" },
-    { path = "deposed_leader" },
+    { path = "join_by_entries" }, { path = "join_by_snapshot", dimensions = { second_fault = "stall" } },
+    { path = "interrupted_installation" }, { path = "deposed_leader", dimensions = { overlap = true } },
   },
   {
     options = { members = 1, features = "auth,wal_cut", compaction_batch = 0, snapshot_entries = 20 },
@@ -62,13 +63,15 @@ local BOOTS = {
   },
   {
     options = { members = 4, features = "corruption_checks,short_log" }, has_paths = true,
-    { path = "catch_up_by_entries,failover" }, { path = "snapshot_after_installation" }, { path = "forced_from_log" },
-    { path = "end_of_leadership" },
+    { path = "catch_up_by_entries,failover", dimensions = { overlap = true } },
+    { path = "snapshot_after_installation" }, { path = "forced_from_log" },
+    { path = "end_of_leadership", dimensions = { overlap = true, second_fault = "stall" } },
   },
   {
     options = { members = 1, features = "auth,short_log" }, has_paths = true,
-    { path = "defragmentation" }, { path = "interrupted_defragmentation" }, { path = "interrupted_own_snapshot" },
-    { path = "torn_record" },
+    { path = "defragmentation", dimensions = { repetition = "twice" } }, { path = "interrupted_defragmentation" },
+    { path = "interrupted_own_snapshot" },
+    { path = "torn_record", dimensions = { repetition = "restart" } },
   },
   {
     options = { members = 2, features = "auto_compaction,commit_interval,quota", bootstrap_faults = true },

@@ -55,10 +55,11 @@ end
 ---@param on swarm.path_state
 ---@param drawn string as for passage.run
 ---@param combines boolean
-function path_seeds.run(on, drawn, combines)
+---@param dimensions? table<string, any>
+function path_seeds.run(on, drawn, combines, dimensions)
   local c, swarm = on.c, on.swarm
   local first_term = c:await_leader().term
-  passage.run(on, drawn, combines)
+  passage.run(on, drawn, combines, dimensions)
 
   -- Only a checkpoint tells a new leader how much of a lease has passed.
   if swarm.world.cluster.lease_checkpoint then

@@ -8,6 +8,7 @@
 
 local choices = require "choices"
 local conditions = require "paths.conditions"
+local dimensions = require "dimensions"
 local kinds = require "paths.kinds"
 local paths = require "paths.paths"
 local setup = require "sequences.setup"
@@ -150,15 +151,30 @@ function passage.take(on, name, run)
   local is_reached = path.run(on, function()
     if on.absentee and on.may_grow and #on.voters > 2 and random(3) == 1 then on.grows = true end
     passage.change(on)
+    on.is_in_transition = not path.ends_cluster
   end)
+  if on.dimensions.repetition == "restart" then
+    on:reach(on.m)
+    dimensions.count("repetition", paths.reboot(on, { on.m }, "crash"))
+  end
   look(on, on.m)
+
+  on.is_in_transition = false
+  if on.dimensions.absence then on:forget_clients(setup.others(on.voters, on.m)) end
+  on.dimensions:finish()
   if path.state then count(path.state, is_reached, "path " .. name) end
   return is_reached
 end
 
 ---@param on swarm.path_state
 function passage.finish(on)
+  on.is_in_transition = not (on.follows or on:find_leader() == on.m)
+  on:begin_transition()
   if not on.follows then on:lead(on.m) end
+  if on.dimensions.traffic then sleep(E / 4) end
+  on.is_in_transition = false
+  on.dimensions:finish()
+
   on.disturb(on)
   each_kind(on, "use", on.m)
   each_kind(on, "outlast", on.m)
@@ -187,6 +203,7 @@ end
 function passage.announce()
   for name, path in pairs(paths.all) do count(path.state, false, "path " .. name) end
   for name, condition in pairs(conditions) do count(condition.state, false, "paths with " .. name) end
+  for _, name in ipairs(dimensions.NAMES) do dimensions.count(name, false) end
 end
 
 ---@param on swarm.path_state
@@ -216,13 +233,20 @@ end
 -- Takes the seed's paths, and then uses the state.
 ---@param on swarm.path_state
 ---@param drawn string paths with commas, in which `any` stands for one that suits the cluster at that time
----@param combines boolean the seed may have a condition, wait for the timers, and meet a new leader
-function passage.run(on, drawn, combines)
+---@param combines boolean the seed may have a condition, wait for the timers, meet a new leader and draw dimensions
+---@param planned? table<string, any> dimensions that it has anyway
+function passage.run(on, drawn, combines, planned)
   -- The seeds of a first pass all have the same turn, so each needs decks of its own.
   local condition = choose_evenly("condition of " .. drawn, choices.keys(conditions, "none"))
   set_condition(on, param("condition", combines and condition or "none"))
   local waits = param("timer", combines and choose_evenly("timer of " .. drawn, { true, false, false }))
   on.may_grow = combines
+  on.dimensions = dimensions.draw(on.c, combines and drawn or nil, planned)
+  if on.dimensions.overlap or on.dimensions.second_fault then on.is_calm = false end
+  if on.dimensions.size then
+    table.insert(on.kinds, 1, "crowd")
+    on.data.crowd = {}
+  end
 
   local is_given, taken = declare_param("path", {}), 0
   for name in param("path", drawn):gmatch "[^,]+" do
@@ -232,7 +256,12 @@ function passage.run(on, drawn, combines)
 
     if taken > 0 and waits then passage.wait_for_timers(on) end
     taken = taken + 1
-    passage.take(on, name ~= "any" and can_take and name or draw_path(on, ("path %d of %s"):format(taken, drawn)))
+    local path = name ~= "any" and can_take and name or draw_path(on, ("path %d of %s"):format(taken, drawn))
+    passage.take(on, path)
+    if on.dimensions.repetition == "twice" and taken == 1 and passage.can_take(on, path) then
+      passage.take(on, path)
+      dimensions.count("repetition", true)
+    end
   end
   passage.finish(on)
 end

@@ -2,6 +2,7 @@
 -- evidence that the member has gone that way. No path names a bug.
 
 local api = require "etcd.api"
+local dimensions = require "dimensions"
 local members = require "paths.members"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -17,6 +18,7 @@ local STEPS_MAX = 6
 ---@field needs? "own snapshots"|"snapshots"|"own log"|"log" of the member, or else of the leader
 ---@field applies? fun(on: swarm.path_state): any
 ---@field leads? boolean the member leads at first
+---@field ends_cluster? boolean the member must have all that the lost cluster had, so no dimension disturbs it
 ---@field run fun(on: swarm.path_state, change: fun()): any
 
 ---@type table<string, swarm.path>
@@ -93,6 +95,7 @@ end
 ---@param method "crash"|"power_off"|"stop"
 ---@return boolean have_all_ended
 function paths.reboot(on, group, method)
+  on:begin_transition(#group == 1 and group[1] == on.m)
   for _, m in ipairs(group) do
     if m.alive then m[method](m) end
   end
@@ -129,6 +132,7 @@ local function reconnect(on)
   if IS_ETCD then on.c:reset(on.m) end -- TCP would otherwise deliver the entries that were sent meanwhile.
   if on.m.paused then on.m:resume() end
   on.absentee = nil
+  on:begin_transition(true)
   on.c:heal()
 end
 
@@ -159,6 +163,45 @@ local function receive_snapshot(on, change, kills)
   return await(seen)
 end
 
+-- Repeats `attempt`, and fails one later sync each time, until none is left. The member may exit or go on. It then
+-- loses power, because a mere restart would read the unwritten pages from the cache.
+---@param on swarm.path_state
+---@param point string
+---@param attempt fun()
+---@return boolean has_failed
+local function fail_each_sync(on, point, attempt)
+  local m, sync_count, limit, is_failing = on.m, nil, 0, false
+  local function fail()
+    is_failing = true
+    m:disk { error = { sync = 1 } }
+    dimensions.count("errors", true)
+    spawn(function()
+      stage.await(E, function() return not m.alive end)
+      m:disk { error = { sync = 0 } }
+      if m.exit ~= "powered off" then m:power_off() end
+      is_failing = false
+    end)
+  end
+
+  local triggers = {
+    at(point, { member = m }, function() sync_count = sync_count or 0 end),
+    at("before:sync", { member = m }, function()
+      sync_count = sync_count and sync_count + 1
+      if sync_count == limit then fail() elseif is_failing then m:disk { error = { sync = 0 } } end
+    end),
+  }
+  repeat
+    sync_count, limit = nil, limit + 1
+    attempt()
+    local has_failed = (sync_count or 0) >= limit
+    sync_count = limit + 1 -- No sync fails until the next attempt.
+    while is_failing do sleep(E / 50) end
+    if has_failed then paths.reboot(on, { m }, "power_off") end
+  until not has_failed or limit == STEPS_MAX
+  for _, trigger in ipairs(triggers) do trigger:cancel() end
+  return limit > 1
+end
+
 -- Repeats `attempt`, and ends the member one durable step later each time, until it survives. Steps count from `point`.
 ---@param on swarm.path_state
 ---@param kills "crash"|"power_off"
@@ -166,6 +209,9 @@ end
 ---@param attempt fun()
 ---@return boolean was_interrupted
 local function interrupt_each_step(on, kills, point, attempt)
+  local may_lose_names = IS_ETCD and not on.swarm.world.cluster.ordered_names -- See hardest_kill.
+  if on.dimensions.errors and not may_lose_names then return fail_each_sync(on, point, attempt) end
+
   local m, step_count, limit = on.m, nil, 0
   local triggers = { at(point, { member = m }, function() step_count = step_count or 0 end) }
   local steps = { "after:sync", "after:rename" }
@@ -341,6 +387,7 @@ all.failover = {
     for i = 1, (#on.voters - 1) // 2 do on.c:isolate(behind[i]) end -- Those members cannot win.
     on:reach(on.m):delete("absent")
     for _, m in ipairs(IS_ETCD and behind or {}) do on.c:reset(m) end -- TCP would otherwise deliver that entry.
+    on:begin_transition()
     leader:crash()
     on.c:heal()
     local successor = on.c:await_leader { other_than = leader, within = PATIENCE + 30 * E }
@@ -354,6 +401,7 @@ all.end_of_leadership = {
   run = function(on, change)
     change()
     on:lead(on.m)
+    on:begin_transition()
     on:lead(choose(setup.others(on.voters, on.m)))
     on.follows = true
     return stage.await(E, function() return on.m.role == "follower" end)
@@ -367,6 +415,7 @@ all.defragmentation = {
   run = function(on, change)
     change()
     on:reach(on.m)
+    on:begin_transition(true)
     return on:must("a defragmentation", on.m, "defrag")
   end,
 }
@@ -419,6 +468,7 @@ end
 
 all.forced_from_log = {
   state = "a forced new cluster rebuilt all kinds of state from a log", voters = 1, needs = "own log",
+  ends_cluster = true,
   run = function(on, change)
     change()
     return force(on) and not (IS_ETCD and has_file(on.m, "snap", "%.snap"))
@@ -427,6 +477,7 @@ all.forced_from_log = {
 
 all.forced_from_snapshot = {
   state = "a forced new cluster rebuilt all kinds of state from a snapshot", voters = 1, needs = "own snapshots",
+  ends_cluster = true,
   run = function(on, change)
     change()
     local has_saved = take_snapshot(on)
@@ -437,7 +488,7 @@ all.forced_from_snapshot = {
 }
 
 all.restore = {
-  state = "a restored cluster took over all kinds of state from a backup", voters = 1,
+  state = "a restored cluster took over all kinds of state from a backup", voters = 1, ends_cluster = true,
   run = function(on, change)
     change()
     stop_writes(on)
@@ -471,6 +522,7 @@ local function replace(on, options)
   if options.on then old:wipe() end
   local trigger = at("send MsgSnap", {}, function() has_snapshot = true end)
   on.m, on.is_new_member = members.add(on, options), true
+  on:begin_transition()
   if options.learner then members.promote(on, on.m) else table.insert(on.voters, on.m) end
   trigger:cancel()
 

@@ -4,6 +4,7 @@
 -- step makes no further request after one has failed.
 
 local api = require "etcd.api"
+local dimensions = require "dimensions"
 local setup = require "sequences.setup"
 
 local PATIENCE = 30*s
@@ -32,6 +33,8 @@ local PATIENCE = 30*s
 ---@field has_failed? boolean a driver's request has, in this step
 ---@field write_count integer a driver's requests so far, most of which add an entry to its log
 ---@field traffic? swarm.traffic of the condition `load`
+---@field dimensions swarm.dimensions
+---@field is_in_transition? boolean the path has made its change, and the member has not served yet
 ---@field disturb fun(on: swarm.path_state) begins the seed's condition
 ---@field data table<string, table> by kind
 ---@field clients table<faultline.member, faultline.client>
@@ -52,6 +55,7 @@ function state.new(swarm, voters)
   return setmetatable({
     c = swarm.c, swarm = swarm, number = state_count, kinds = {}, voters = voters, data = {}, clients = {},
     has_gateway = state.IS_ETCD and api.has_gateway(swarm), write_count = 0, disturb = function() end,
+    dimensions = dimensions.none(swarm.c),
   }, state)
 end
 
@@ -150,6 +154,14 @@ end
 function state:leader()
   eventually(function() return self:find_leader() end, { within = PATIENCE + 30 * E })
   return self:find_leader()
+end
+
+-- A path calls this right before each step by which the member under test recovers or takes over.
+---@param may_lose_peer? boolean
+function state:begin_transition(may_lose_peer)
+  if not self.is_in_transition then return end
+  local bystanders = may_lose_peer and setup.others(self.voters, self.m, self:find_leader()) or {}
+  self.dimensions:begin_transition(self.m, self.voters, bystanders)
 end
 
 -- c:move_leader may ask a member that is cut off.

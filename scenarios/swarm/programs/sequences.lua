@@ -3,6 +3,7 @@
 
 local choices = require "choices"
 local compound = require "faults.compound"
+local dimensions = require "dimensions"
 local faults = require "faults"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -14,13 +15,13 @@ local stage = require "programs.stage"
 ---@field kills? boolean
 ---@field since? integer the first version of etcd that it suits, such as 3005014
 ---@field loses_data? boolean only the first pass, or the user, chooses it
+---@field has_dimensions? boolean it expects nothing, so it bears further load and faults
 ---@field applies? fun(swarm: swarm.state): any
 ---@field run fun(on: swarm.stage): any returns whether it reached the state
 
 ---@type table<string, swarm.server_sequence>
 local all = {}
 local sequences = { all = all }
-for name, sequence in pairs(require "faults.lasting") do all[name] = sequence end
 
 all.largest_minority = {
   state = "clients stayed with a deposed leader while its successor committed", voters = 3,
@@ -199,7 +200,11 @@ all.no_quorum = {
   end,
 }
 
+for _, sequence in pairs(all) do sequence.has_dimensions = true end
+for name, sequence in pairs(require "faults.lasting") do all[name] = sequence end
+
 local given -- The user's sequences, each of which some seed must run.
+local drawn_dimensions, previous_name ---@type swarm.dimensions, string?
 
 -- Declares the parameter `sequence`. Call it once all sequences are defined.
 ---@return string? given
@@ -243,13 +248,19 @@ function sequences.restrict(swarm, kinds)
   return remaining
 end
 
+---@param c faultline.cluster
 ---@param drawn string[]
+---@param may_vary boolean the seed may draw dimensions
 ---@return string[] # those, unless the parameter replaces them
-function sequences.choose(drawn)
-  local chosen = {}
+function sequences.choose(c, drawn, may_vary)
+  local chosen, varied = {}, nil
   for name in param("sequence", #drawn > 0 and table.concat(drawn, ",") or "none"):gmatch "[^,]+" do
     if name ~= "none" then chosen[#chosen + 1] = name end
+    if name ~= "none" and all[name].has_dimensions then varied = varied or #chosen end
   end
+
+  drawn_dimensions = dimensions.draw(c, varied and may_vary and not offers("native") and "sequences" or nil)
+  if varied and drawn_dimensions.repetition == "twice" then table.insert(chosen, varied, chosen[varied]) end
   return chosen
 end
 
@@ -267,10 +278,14 @@ function sequences.run(swarm, name)
   if not can_run then return record("skipped_sequences", 1) end
   note("sequence " .. name)
   on:write(on.leader)
+  if sequence.has_dimensions then drawn_dimensions:begin_transition(on.leader, on:voters(), {}) end
+  if name == previous_name then dimensions.count("repetition", true) end
+  previous_name = name
   local is_reached = sequence.run(on)
   reached(sequence.state, is_reached or false)
   on.is_over = true
   faults.heal(swarm)
+  drawn_dimensions:finish()
   return is_reached
 end
 

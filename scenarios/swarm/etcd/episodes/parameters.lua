@@ -1,6 +1,7 @@
 -- Which of etcd's two fuzzers a campaign's parameters ask for. Without one of the parameters below, both run.
 
 local choices = require "choices"
+local dimensions = require "dimensions"
 local operations = require "etcd.episodes.operations"
 
 local parameters = {}
@@ -11,7 +12,7 @@ local OF_SERVERS = {
   "administration", "audit", "bootstrap_faults", "chains", "condition", "discovery", "downgrade", "duration", "ending",
   "faults", "features", "handovers", "holds", "lasting_holds", "learners", "length", "lock_holds", "objects", "path",
   "revoke_leases", "rounds", "sequence", "socket_buffer", "timed_faults", "timer", "triggered", "turns", "upgrade",
-  "workloads",
+  "workloads", table.unpack(dimensions.NAMES),
 }
 
 ---@return string? # the option or parameter that asks for servers.lua
