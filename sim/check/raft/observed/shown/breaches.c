@@ -302,10 +302,9 @@ void check_shown_report(struct check_rules *rules)
 /* Harm that follows soon is the better finding, and later messages may tell two rules apart. The wait is counted in messages,
  * since they cost the time, and a broken server often floods its peers. A scenario or a --known file may name the harm, and then
  * waits for it to the end. */
-void check_shown_report_if_due(struct check_rules *rules, uint64_t moment, bool is_healed)
+void check_shown_report_if_due(struct check_rules *rules, uint64_t moment)
 {
-    /* A message has two moments: its departure and its arrival. The final checks often show the harm, so they get longer. */
-    const uint64_t grace_moments = is_healed ? 20000 : 4000;
+    enum { GRACE_MOMENTS = 4000 }; /* A message has two: its departure and its arrival. */
     const struct shown_run *run = rules->shown;
     struct check *check = rules->check;
     bool may_name_harm =
@@ -319,7 +318,7 @@ void check_shown_report_if_due(struct check_rules *rules, uint64_t moment, bool 
         enum check_judge checker = table[breach->rule].checker;
         bool is_finding = breach->is_certain && (check->plan.running >> checker & 1) != 0 &&
                           !(check->options.is_lossy && checker == CHECK_PERSISTED);
-        if (is_finding && moment >= breach->at.moment + grace_moments) {
+        if (is_finding && moment >= breach->at.moment + GRACE_MOMENTS) {
             check_shown_report(rules);
             check_deferred_conclude(check);
             return;

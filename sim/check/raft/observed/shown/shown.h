@@ -254,8 +254,8 @@ struct check_shown_failure {
 /* Settles the breaches that fit several rules, and defers all as findings if the options say so. Call it at the end, before
  * check_deferred_conclude. */
 void check_shown_report(struct check_rules *rules);
-/* If breaches are findings, ends the run a few thousand messages after the first. Call it with the moment of each message. */
-void check_shown_report_if_due(struct check_rules *rules, uint64_t moment, bool is_healed);
+/* If breaches are findings, ends the run 2,000 messages after the first. Call it with the moment of each message. */
+void check_shown_report_if_due(struct check_rules *rules, uint64_t moment);
 /* Otherwise they become warnings, in a run without a violation. */
 void check_shown_warn(struct check_rules *rules);
 /* Afterwards, gives the run's violation its cause. Returns that breach, which is borrowed, or NULL. Unless `is_sure`, the
