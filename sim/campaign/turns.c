@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 enum rank { RANK_TRIALS, RANK_SHORT, RANK_OTHER, RANK_FIRST_START, RANK_COUNT };
-enum { SHORT_TURNS = 16, SEEDS_PER_FIRST_START = 4 };
+enum { SHORT_TURNS = 16, TRIALS_PER_TURN = 8, SEEDS_PER_FIRST_START = 4 };
 /* A scenario with the tag "late" has a costly boot, which must not delay quick findings. It waits until the fuzzer for
  * drivers has had three boots, which include both sizes of a cluster. */
 enum { LATE_ROUNDS = 2 };
@@ -145,11 +145,11 @@ static struct pace pace_of(const struct campaign_plan *plan, const struct campai
 {
     /* All trials at once could leave no time for the seeds, above all if each trial boots a server's cluster. */
     if (unit->scenario->exhaust) {
-        struct pace pace = {UINT32_MAX, CAMPAIGN_TRIALS_PER_TURN, CAMPAIGN_TRIALS_PER_TURN};
+        struct pace pace = {UINT32_MAX, TRIALS_PER_TURN, TRIALS_PER_TURN};
         const struct script_scenario *fuzzer = plan->units[0].scenario;
         if (has_fuzzer(plan)) {
             uint64_t count = fuzzer->seeds_per_boot / SEEDS_PER_FIRST_START;
-            pace.first = CAMPAIGN_TRIALS_PER_TURN;
+            pace.first = TRIALS_PER_TURN;
             pace.second = pace.later = count > 0 ? count : 1;
         }
         if (plan->has_deadline) {

@@ -13,8 +13,6 @@
 
 #include "sim/campaign/plan.h"
 
-enum { CAMPAIGN_TRIALS_PER_TURN = 8 };
-
 /* The `nth` task of a unit in this shard, from 0, in the order of their seeds. */
 struct campaign_place {
     size_t unit;

@@ -88,10 +88,10 @@ void exhaust_plan_cover(struct exhaust_plan *plan, uint32_t listing, const struc
                         uint32_t faults);
 /* Orders the trials from slot `first` on: one of each group, and then the others. */
 void exhaust_plan_order(struct exhaust_plan *plan, uint32_t first);
-/* Reorders the trials of one seed for a campaign that will run only the first few. Each state of the disk has a trial before
- * any has a second, and the first trials, however many, are spread over the whole run. The one exception follows the first
- * `first_count`: the other trials of the earliest step, since a sample has no verdict until one step has had them all. */
-void exhaust_plan_spread(struct exhaust_plan *plan, uint32_t first_count);
+/* Reorders the trials of one seed for a campaign that will run only the first few. Those of the earliest step come first,
+ * since a sample has no verdict until one step has had all its trials. After them, each state of the disk has a trial before
+ * any has a second, and the first trials, however many, are spread over the whole run. */
+void exhaust_plan_spread(struct exhaust_plan *plan);
 
 /* --- stored.c: as JSON, for results files --- */
 

@@ -102,7 +102,7 @@ static void maybe_add_sample(struct campaign_plan *plan, struct exhaust_job job,
 
     name_sample(job.scenario, job.plan);
     if (!job.has_only_fuzzed_apps) { /* A first start has hundreds of trials, and a minute runs a few. */
-        exhaust_plan_spread(job.plan, CAMPAIGN_TRIALS_PER_TURN);
+        exhaust_plan_spread(job.plan);
     }
     unit.seed_first = 2; /* Trial 1 is the run without a fault, which has just been listed. */
     if (unit.seed_last > 1 + trial_count) {

@@ -333,7 +333,7 @@ static uint32_t reverse_bits(uint32_t number)
     return reversed;
 }
 
-void exhaust_plan_spread(struct exhaust_plan *plan, uint32_t first_count)
+void exhaust_plan_spread(struct exhaust_plan *plan)
 {
     enum tier { NEW_STATE_AND_GROUP, NEW_STATE, SEEN_STATE, TIER_COUNT };
     assert(plan->listing_count == 1 && plan->trials[0].level == 0);
@@ -368,7 +368,7 @@ void exhaust_plan_spread(struct exhaust_plan *plan, uint32_t first_count)
         bool covers_earliest =
             trial->first <= earliest->step && earliest->step <= trial->last &&
             exhaust_is_same_track(trial->kind, &steps[trial->step], &steps[earliest->step]);
-        all[i].keys[0] = i >= first_count && !covers_earliest;
+        all[i].keys[0] = !covers_earliest;
         all[i].keys[1] = i;
     }
     qsort(all, count, sizeof *all, compare_ranks);
