@@ -30,8 +30,8 @@ static bool run_command(char *path, bool is_sweep)
     char *run[] = {(char[]){"run"}, (char[]){"-q"}, (char[]){"--cluster"}, path};
     char *sweep[] = {(char[]){"sweep"}, (char[]){"-q"}, (char[]){"--cluster"}, path,
                      (char[]){"--param=gap=1s"}};
-    int status = is_sweep ? cmd_pack_run(".", sizeof sweep / sizeof sweep[0], sweep)
-                          : cmd_pack_run(".", sizeof run / sizeof run[0], run);
+    int status = is_sweep ? cmd_pack_run(".", sizeof sweep / sizeof sweep[0], sweep, true)
+                          : cmd_pack_run(".", sizeof run / sizeof run[0], run, true);
     return status == CMD_HELD || status == CMD_VIOLATED;
 }
 

@@ -124,7 +124,7 @@ static int run_silently(int count, char **words)
     int errors = dup(STDERR_FILENO);
     int nowhere = open("/dev/null", O_WRONLY);
     (void)dup2(nowhere, STDERR_FILENO);
-    int status = cmd_pack_run(".", count, words);
+    int status = cmd_pack_run(".", count, words, true);
     (void)dup2(errors, STDERR_FILENO);
     (void)close(errors);
     (void)close(nowhere);

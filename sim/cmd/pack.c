@@ -45,14 +45,15 @@ static int wait_for(pid_t child)
     return is_over ? WEXITSTATUS(status) : CMD_UNJUDGED;
 }
 
-int cmd_pack_run(const char *folder, int argc, char **argv)
+int cmd_pack_run(const char *folder, int argc, char **argv, bool shows_errors)
 {
     (void)fflush(NULL);
     pid_t child = fork();
     if (child == 0) {
         struct cmd_line line = {0};
         int nowhere = open("/dev/null", O_WRONLY);
-        bool is_ready = chdir(folder) == 0 && nowhere >= 0 && dup2(nowhere, STDOUT_FILENO) >= 0;
+        bool is_ready = chdir(folder) == 0 && nowhere >= 0 && dup2(nowhere, STDOUT_FILENO) >= 0 &&
+                        (shows_errors || dup2(nowhere, STDERR_FILENO) >= 0);
         int status = is_ready ? cmd_start(cmd_named(argv[0]), &line, argc - 1, argv + 1) : CMD_UNJUDGED;
         (void)fflush(NULL);
         _exit(status);

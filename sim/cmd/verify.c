@@ -65,9 +65,8 @@ static void add_option(struct report_command *command, const char *option, const
     }
 }
 
-static int run_again(const struct verify *verify, struct report_command *command)
+static void add_output(const struct verify *verify, struct report_command *command)
 {
-    char scripts[CMD_PATH_MAX];
     if (report_command_is_fuzz(command)) {
         add_option(command, "--db", verify->again_db);
     } else {
@@ -77,8 +76,13 @@ static int run_again(const struct verify *verify, struct report_command *command
     add_option(command, "--shard", verify->sample);
     add_option(command, "--jobs", verify->jobs);
     cmd_verify_add_word(command, "-q");
+}
+
+static int run_again(const struct verify *verify, const struct report_command *command, bool shows_errors)
+{
+    char scripts[CMD_PATH_MAX];
     (void)snprintf(scripts, sizeof scripts, "%.4000s/scripts", verify->bundle);
-    return cmd_pack_run(scripts, (int)command->count, command->words);
+    return cmd_pack_run(scripts, (int)command->count, command->words, shows_errors);
 }
 
 /* Compares the CSV tables byte by byte, and returns how many differ. */
@@ -145,14 +149,16 @@ static bool repeat_sweep(const struct verify *verify, struct report_command *com
                          struct report_match *match, char error[REPORT_TEXT_MAX])
 {
     for (size_t i = 0; i < count; i++) {
-        if (run_again(verify, &commands[i]) == CMD_WRONG) {
+        add_output(verify, &commands[i]);
+        if (run_again(verify, &commands[i], true) == CMD_WRONG) {
             return false;
         }
     }
     return report_bundle_compare(verify->earlier_db, verify->again_db, match, stdout, error);
 }
 
-/* Each command runs one scenario, which need not use every --param. So its stored runs count, and not its status. */
+/* Each command runs one scenario, which need not use every --param. So its stored runs count, and not its status, and its
+ * messages are shown only if it has stored none. */
 static bool repeat_fuzz(const struct verify *verify, struct report_command *commands, size_t count,
                         struct report_match *match, char error[REPORT_TEXT_MAX])
 {
@@ -160,9 +166,13 @@ static bool repeat_fuzz(const struct verify *verify, struct report_command *comm
     for (size_t i = 0; i < count; i++) {
         struct report_match own = {0};
         (void)remove(verify->again_db);
-        (void)run_again(verify, &commands[i]);
-        if (access(verify->again_db, F_OK) != 0 ||
-            !report_bundle_compare(verify->earlier_db, verify->again_db, &own, stdout, error)) {
+        add_output(verify, &commands[i]);
+        (void)run_again(verify, &commands[i], false);
+        if (access(verify->again_db, F_OK) != 0) {
+            (void)run_again(verify, &commands[i], true); /* It is refused again at once. */
+            return false;
+        }
+        if (!report_bundle_compare(verify->earlier_db, verify->again_db, &own, stdout, error)) {
             return false;
         }
         *match = (struct report_match){own.all, match->again + own.again, match->same + own.same};
