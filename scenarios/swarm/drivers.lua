@@ -1,5 +1,12 @@
 -- The default fuzz campaign for servers with a Lua driver. It uses only the operations and faults that the driver
 -- declares, and expects nothing itself: the audit and the checkers of the driver's guarantees decide.
+--
+-- A seed takes the first of these cases whose turn it is; `run_after_boot` has their shares:
+--
+--     the tour or the procedures ─▶ rounds of leases ─▶ turns ─▶ a group of recoveries ─▶ handovers ─▶ one recovery
+--       ─▶ sequences, random faults or both
+--
+-- A user who chooses faults or tunes the random ones gets only the last.
 
 if offers("revisions") then return end
 

@@ -1,6 +1,9 @@
 -- Half of the default fuzz campaign for etcd binaries; episodes.lua is the other. It begins with etcd/first_pass.lua.
 -- Its random seeds use the faults of everything.lua in shorter runs with lighter workloads. Each enables a random
 -- subset of both, so that a frequent bug does not end every run.
+--
+-- A fault at a random time seldom hits work that lasts microseconds. So `triggered` also injects faults at system calls
+-- and Raft events, `chains` first holds a request while its member is absent or lags, and `holds` holds maintenance.
 
 if not (offers("processes") and offers("revisions")) then return end
 
@@ -142,6 +145,7 @@ local WORKLOADS = {
   "monitoring", "rewrites", "lookups", "proxy",
 }
 -- Each of these endings aims at one bug. If the catalogue knows that the server has it, the plain first pass is enough.
+-- That does not depend on --known, so a seed replays with and without that option.
 local BUG_OF_ENDING = {
   idle_restart = "forgotten-removal", comeback = "raft#558", hasty_growth = "two-additions",
   sole_voter = "removed-leader",

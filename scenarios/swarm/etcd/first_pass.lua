@@ -6,6 +6,9 @@
 --
 -- A seed's number alone decides, so a campaign from seed 70001 begins like one from seed 1, with other draws. Only the
 -- first pass of every 1,000 seeds is plain. The others draw their machines and combine paths, like the random seeds.
+-- The plain pass gives dimensions only to some later paths, since a second fault or a restart can also hide a mistake.
+--
+-- TAG tells the campaign to begin with the pass that its range contains; see sim/campaign/turns.h.
 
 local first_pass = { TAG = "first-pass:40/100" }
 

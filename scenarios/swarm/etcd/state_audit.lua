@@ -1,6 +1,7 @@
 -- Adds what only etcd has to the step catch_up of c:audit, which compares indexes and keys: all voters must agree on
 -- their alarms, leases, members, accounts and hashes, and answer on their streams. Raft must use the listed members.
 -- Leases expire while this module asks, so it repeats its questions, and only a complaint that lasts is a finding.
+-- Accounts, hashes and health need the JSON gateway, so a boot with TLS or without the gateway leaves them out.
 
 local api = require "etcd.api"
 local audits = require "audits"

@@ -6,6 +6,9 @@
 --
 -- If the protocol is not recognised, the wire shows a snapshot by its size: a member catches up with fewer bytes than
 -- the random values that it has missed.
+--
+-- The search is bounded by writes and by bytes, and misses a compaction that waits for a timer of over 30 s. Without a
+-- compaction, a member still catches up on all those writes, and the cases that need none run.
 
 local stage = require "programs.stage"
 

@@ -8,6 +8,9 @@
 -- Between turns, members restart, and held messages arrive or are lost. The Raft paper's figure 8, double votes and
 -- stale votes are all draws of this scheme. Nothing heals before a majority has served, and the checkers decide.
 -- With five members, some rounds instead let the deposed leader return at once.
+--
+-- A step is a sync, or a send to a peer, in answer to a message: that is right after a vote or an append. The option
+-- `slow` slows only the pivot's clock, and no quorum exists without the pivot, so reads under a lease stay correct.
 
 local bursts = require "programs.bursts"
 local quorums = require "programs.quorums"

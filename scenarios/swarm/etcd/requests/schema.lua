@@ -3,6 +3,8 @@
 --
 -- A field's type is a message of this file or a domain of values.lua. `[]` makes it a list, and `!` makes it present in
 -- every request. A request has one of the fields that end with `|`.
+--
+-- No request has an undefined value of an enumeration, and none changes the membership of a voter.
 
 local schema = {}
 
