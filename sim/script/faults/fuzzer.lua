@@ -76,8 +76,8 @@ local function deck_of(rows)
   return deck
 end
 
----Consecutive seeds follow this list, so wherever they begin, each case has a turn before any of its weight has a second.
----Random steps take every other seed.
+---Consecutive seeds follow this list, so wherever they begin, each case has a turn before any of its weight has a
+---second. Random steps take every other seed.
 ---@param cases table<string, fuzzer.row>
 ---@param has_steps boolean
 ---@return string[]
