@@ -5,12 +5,8 @@
 -- Most mistakes in a deployment show only in that outage, so no seed goes without it. For a manifest, pods.lua
 -- replaces the run.
 local audits = require "audits"
-local check_effective = require "effective"
-local fault_loop = require "fault_loop"
+local choices = require "choices"
 local faults = require "faults"
-local names = require "names"
-local new_value = require "programs.new_value"
-local subset = require "subset"
 
 local kinds = faults.kinds
 local START_LIMIT, JOB_LIMIT, JITTER_MS = 30*s, 300*s, 30
@@ -107,11 +103,11 @@ end
 ---@return string[] requested by --faults; each is injected at least once
 ---@return string ending
 local function draw_faults(project, product)
-  local requested = names.requested_faults(kinds) or {}
+  local requested = choices.requested_faults(kinds) or {}
   if project.faults == "none" then return {}, {}, "none" end
   local c, by_name = project.c, { requested = true }
   local usual = faults.tolerated(c, { "recreate", "blackout", table.unpack(product.faults) })
-  local chosen, is_drawn = subset("faults", usual, 7, kinds)
+  local chosen, is_drawn = choices.subset("faults", usual, 7, kinds)
   table.move(requested, 1, #requested, #chosen + 1, chosen)
   local endings = is_drawn and faults.tolerated(c, { "blackout", "redeploy" }) or {}
   local ending = param("ending", #endings > 0 and choose(endings) or "none")
@@ -131,7 +127,7 @@ local function insert(c, prefix, duration)
   while now() < ends_at do
     sleep(50*ms)
     count = count + 1
-    if offers("registers") and not client:put(prefix .. count, new_value()) then failed = failed + 1 end
+    if offers("registers") and not client:put(prefix .. count, unique_value()) then failed = failed + 1 end
   end
   return failed
 end
@@ -151,6 +147,29 @@ local function measure_stability(project, network)
   local cause = ("message delays of at most %d ms "):format(JITTER_MS)
   if changes > 0 and not offers("several_leaders") then project.note(cause .. "caused elections") end
   if failed > 0 then project.note(cause .. "made requests fail") end
+end
+
+---@param project faultline.project
+---@param product swarm.product
+---@param network table the usual one
+---@param chosen string[]
+---@param requested string[] each is injected once before the others
+---@return swarm.state
+local function run_random_faults(project, product, network, chosen, requested)
+  local c = project.c
+  local swarm = faults.begin(c, {
+    cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = network, fault_scale = E,
+    kinds = chosen, has_pinned_faults = true, points = product.points,
+    triggered = #chosen > 0 and param("triggered", random(2) == 1),
+  }, {})
+  swarm.project = project
+  product.start_workloads(swarm)
+  for _, kind in ipairs(requested) do
+    faults.inflict(swarm, choose(c:members()), false, kind, E)
+    sleep(2 * E)
+  end
+  faults.run(swarm, E)
+  return swarm
 end
 
 ---@param project faultline.project
@@ -185,19 +204,8 @@ return function(product)
       c:end_boot()
 
       local chosen, requested, ending = draw_faults(project, product)
-      check_effective(#c, {})
-      local swarm = faults.begin(c, {
-        cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = network, fault_scale = E,
-        kinds = chosen, has_pinned_faults = true, points = product.points,
-        triggered = #chosen > 0 and param("triggered", random(2) == 1),
-      }, {})
-      swarm.project = project
-      product.start_workloads(swarm)
-      for _, kind in ipairs(requested) do
-        faults.inflict(swarm, choose(c:members()), false, kind, E)
-        sleep(2 * E)
-      end
-      fault_loop(swarm, E)
+      choices.check_faults(#c, {})
+      local swarm = run_random_faults(project, product, network, chosen, requested)
       await_service(c)
       audits.run(c, audits.draw(true))
       if ending ~= "none" then end_with_outage(project, ending) end
@@ -205,9 +213,12 @@ return function(product)
     end,
   }
   if not has_pods then
-    names.declare_faults(kinds) -- This refuses all others, so pods.lua does it after adding its own.
+    choices.declare_faults(kinds) -- This refuses all others, so pods.lua does it after adding its own.
     return scenario
   end
-  local shared = { as_task = as_task, await_service = await_service, insert = insert, outage = outage }
+  local shared = {
+    as_task = as_task, await_service = await_service, insert = insert, outage = outage,
+    run_random_faults = run_random_faults,
+  }
   return require "pods" (product, shared, scenario)
 end

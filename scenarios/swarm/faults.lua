@@ -3,7 +3,6 @@
 -- everything comes back once a majority can talk. A disk may be ruined for good only
 -- on so many members that a majority of whole ones is left.
 
-local new_value = require "programs.new_value"
 local triggered = require "faults.triggered"
 local compound = require "faults.compound"
 local setup = require "sequences.setup"
@@ -462,6 +461,31 @@ function faults.strike(swarm)
   end
 end
 
+-- The loop of every default fuzzer: injects faults, which overlap, at random intervals until `stop`.
+---@param swarm swarm.state
+---@param stop number
+---@param longest_gap number
+---@param after_each? fun()
+function faults.loop(swarm, stop, longest_gap, after_each)
+  while now() < stop do
+    sleep(random() * longest_gap)
+    faults.strike(swarm)
+    if after_each then after_each() end
+  end
+end
+
+-- The random faults of a server's seed. Afterwards, the workloads have stopped and the cluster is healed.
+---@param swarm swarm.state
+---@param unit number scales the duration and the gaps between faults
+---@param units? integer a shorter default duration; it also has a shorter period without new faults
+function faults.run(swarm, unit, units)
+  local stop = now() + param("duration", (units or 12) * unit)
+  faults.loop(swarm, stop - (units and 2 or 3) * unit, 2.5 * unit)
+  sleep(math.max(0, stop - now()))
+  swarm.is_over = true
+  faults.heal(swarm)
+end
+
 -- Whom it is done to; `doomed` are those whose disks may be ruined.
 function faults.begin(c, world, doomed)
   local swarm = {
@@ -534,7 +558,7 @@ function faults.await_answer(swarm, prober)
   faults.await_leader(swarm, 30 * swarm.world.cluster.election + 30*s)
   eventually(function()
     ask_again(swarm.c)
-    local has_written, err = prober:put("rest", new_value("x"))
+    local has_written, err = prober:put("rest", unique_value("x"))
     local is_over_quota = not has_written and err.code == "no space" and swarm.world.cluster.quota
     if is_over_quota then return (prober:delete("rest")) end -- A deletion is a write that the alarm admits.
     return has_written

@@ -7,12 +7,9 @@
 -- 4. Random faults under load.
 -- 5. An outage of all members.
 local audits = require "audits"
-local check_effective = require "effective"
-local fault_loop = require "fault_loop"
+local choices = require "choices"
 local faults = require "faults"
-local names = require "names"
 local sides = require "sides"
-local subset = require "subset"
 
 local kinds = faults.kinds
 local LONGEST_OUTAGE, LONGEST_BOOTSTRAP_FAULT = 900*s, 15*s
@@ -24,6 +21,7 @@ local SETTLING_TIME = 6*s -- etcd refuses a hook's change of membership until it
 ---@field await_service fun(c: faultline.cluster)
 ---@field insert fun(c: faultline.cluster, prefix: string, duration: number): integer
 ---@field outage fun(project: faultline.project, method: string): fun(): function
+---@field run_random_faults function
 
 ---@param m faultline.member
 local function restart(m)
@@ -64,7 +62,7 @@ local function add_kinds(shared)
   function kinds.redeploy(swarm) delete_all(swarm.c) end
   kinds.recreate = nil -- Every restart does that.
   faults.add_plain("pods")
-  names.declare_faults(kinds)
+  choices.declare_faults(kinds)
 end
 
 ---@param c faultline.cluster
@@ -108,11 +106,11 @@ end
 
 ---A parameter overrides the draw. Labels and --faults none rule kinds out.
 ---@param name string
----@param choices string[]
+---@param values string[]
 ---@param is_allowed fun(choice: string): boolean
 ---@return string
-local function draw(name, choices, is_allowed)
-  local choice = choose_evenly(name, choices)
+local function draw(name, values, is_allowed)
+  local choice = choose_evenly(name, values)
   return param(name, choice ~= "none" and is_allowed(choice) and choice or "none")
 end
 
@@ -129,11 +127,11 @@ local KIND_OF = { late = "crash", majority = "crash", partition = "isolate" }
 ---@return table plan
 local function draw_plan(project, product)
   local c, by_name = project.c, { requested = true }
-  local requested = names.requested_faults(kinds) or {}
+  local requested = choices.requested_faults(kinds) or {}
   local chosen, is_drawn = {}, false
   if project.faults ~= "none" then
     local usual = { "blackout", c:tolerates("node_loss") and "node_loss" or "crash", table.unpack(product.faults) }
-    chosen, is_drawn = subset("faults", faults.tolerated(c, usual), 7, kinds)
+    chosen, is_drawn = choices.subset("faults", faults.tolerated(c, usual), 7, kinds)
   end
   if is_drawn then table.move({ "delete", "delete" }, 1, 2, #chosen + 1, chosen) end
   table.move(requested, 1, #requested, #chosen + 1, chosen)
@@ -172,7 +170,7 @@ return function(product, shared, scenario)
       project.await_recovery(now(), 0)
       shared.await_service(c)
     end
-    check_effective(#c, {})
+    choices.check_faults(#c, {})
     bootstrap(c, plan.bootstrap)
     await_recovery()
     shared.insert(c, "faultline/first/", 300*ms)
@@ -189,18 +187,7 @@ return function(product, shared, scenario)
       await_recovery()
     end
 
-    local swarm = faults.begin(c, {
-      cluster = { members = #c, election = E, snapshot_entries = math.huge }, network = scenario.network,
-      fault_scale = E, kinds = plan.kinds, has_pinned_faults = true, points = product.points,
-      triggered = #plan.kinds > 0 and param("triggered", random(2) == 1),
-    }, {})
-    swarm.project = project
-    product.start_workloads(swarm)
-    for _, kind in ipairs(plan.requested) do
-      faults.inflict(swarm, choose(c:members()), false, kind, E)
-      sleep(2 * E)
-    end
-    fault_loop(swarm, E)
+    local swarm = shared.run_random_faults(project, product, scenario.network, plan.kinds, plan.requested)
     sleep(2 * HOOK_TIME) -- A deletion may still get its second fault.
     faults.heal(swarm)
     for _, m in ipairs(c:members()) do restart(m) end

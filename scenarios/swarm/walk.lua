@@ -8,8 +8,9 @@ if requested_faults() and requested_faults() ~= "all" then return end -- The use
 
 local audits = require "audits"
 local changes = require "faults.changes"
+local choices = require "choices"
+local dimensions = require "dimensions"
 local episodes = require "faults.episodes"
-local keys_of = require("names").keys
 local passage = require "paths.passage"
 local setup = require "sequences.setup"
 local stage = require "programs.stage"
@@ -18,7 +19,8 @@ local HEARTBEAT, ELECTION = 400*ms, 2*s -- Heartbeats dominate the cost of an ex
 local FAULTS_MAX, ADDITIONS_MAX = 3, 2
 
 audits.declare()
-local are_paths_named = passage.declare()
+local is_varied = dimensions.declare()
+local are_paths_named = passage.declare() or is_varied
 
 -- Each occurs as often as its weight. The other turns of a round have none.
 local EPISODES = {
@@ -30,7 +32,7 @@ for i = #EPISODES + 1, TURNS do EPISODES[i] = "none" end
 
 ---@return swarm.walk_episode?
 local function draw_episode()
-  local given = declare_param("episode", { values = keys_of(episodes, "none") })
+  local given = declare_param("episode", { values = choices.keys(episodes, "none") })
   local given_size = tonumber(declare_param("members", {}) or "")
   local function suits(name)
     local episode = episodes[name]

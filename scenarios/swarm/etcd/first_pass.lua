@@ -6,11 +6,15 @@
 --
 -- A seed's number alone decides, so a campaign from seed 70001 begins like one from seed 1, with other draws. Only the
 -- first pass of every 1,000 seeds is plain. The others draw their machines and combine paths, like the random seeds.
+-- The plain pass gives dimensions only to some later paths, since a second fault or a restart can also hide a mistake.
+--
+-- TAG tells the campaign to begin with the pass that its range contains; see sim/campaign/turns.h.
 
 local first_pass = { TAG = "first-pass:40/100" }
 
 ---@class swarm.planned_seed
 ---@field path? string
+---@field dimensions? table<string, any> those of its path in the plain pass
 ---@field sequence? string
 ---@field ending? string
 ---@field features? string those whose work it shows
@@ -38,8 +42,8 @@ local BOOTS = {
   },
   {
     options = { members = 4, features = OF_PATHS, compaction_batch = 2 }, has_paths = true,
-    { path = "crash_after_installation" }, { path = "changed_cluster" }, { path = "restore" },
-    { path = "power_loss_of_all" },
+    { path = "crash_after_installation", dimensions = { second_fault = "down" } },
+    { path = "changed_cluster" }, { path = "restore" }, { path = "power_loss_of_all", dimensions = { size = 200 } },
   },
   {
     options = { members = 3, features = "progress_notify,short_log", compaction_batch = 2 },
@@ -50,8 +54,8 @@ local BOOTS = {
   },
   {
     options = { members = 3, features = "short_log" }, has_paths = true,
-    { path = "join_by_entries" }, { path = "join_by_snapshot" }, { path = "interrupted_installation" },
-    { path = "deposed_leader" },
+    { path = "join_by_entries" }, { path = "join_by_snapshot", dimensions = { second_fault = "stall" } },
+    { path = "interrupted_installation" }, { path = "deposed_leader", dimensions = { overlap = true } },
   },
   {
     options = { members = 1, features = "auth,wal_cut", compaction_batch = 0, snapshot_entries = 20 },
@@ -62,13 +66,15 @@ local BOOTS = {
   },
   {
     options = { members = 4, features = "corruption_checks,short_log" }, has_paths = true,
-    { path = "catch_up_by_entries,failover" }, { path = "snapshot_after_installation" }, { path = "forced_from_log" },
-    { path = "end_of_leadership" },
+    { path = "catch_up_by_entries,failover", dimensions = { overlap = true } },
+    { path = "snapshot_after_installation" }, { path = "forced_from_log" },
+    { path = "end_of_leadership", dimensions = { overlap = true, second_fault = "stall" } },
   },
   {
     options = { members = 1, features = "auth,short_log" }, has_paths = true,
-    { path = "defragmentation" }, { path = "interrupted_defragmentation" }, { path = "interrupted_own_snapshot" },
-    { path = "torn_record" },
+    { path = "defragmentation", dimensions = { repetition = "twice" } }, { path = "interrupted_defragmentation" },
+    { path = "interrupted_own_snapshot" },
+    { path = "torn_record", dimensions = { repetition = "restart" } },
   },
   {
     options = { members = 2, features = "auto_compaction,commit_interval,quota", bootstrap_faults = true },
@@ -94,7 +100,7 @@ local BOOTS = {
 }
 first_pass.BOOTS = BOOTS
 
--- The other 15 boots: "s" and "L" as in lengths.lua, and "P" for pairs of paths. The long boots are adjacent, so that
+-- The other 15 boots: "s" is short, "L" long, and "P" has pairs of paths. The long boots are adjacent, so that
 -- they go to different shards, and none comes last, so that workers end together.
 local SAMPLED = "ssPss LLLss PsPss"
 

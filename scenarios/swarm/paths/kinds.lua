@@ -11,18 +11,19 @@
 -- Most replies need no expectation, because the checkers know what they must be. No kind names a bug.
 
 local api = require "etcd.api"
+local dimensions = require "dimensions"
 local leases = require "workloads.leases"
-local new_value = require "programs.new_value"
 local state = require "paths.state"
 local values = require "etcd.requests.values"
 
 local refuses, HAS_REVISIONS = api.refuses, state.HAS_REVISIONS
 local SHORT_TTL, FRESH_TTL = 6*s, 3*s
+local OPERATIONS_PER_TXN = 100 -- etcd allows 128.
 
 ---@alias swarm.kind_step fun(on: swarm.path_state, own: table) `own` is the kind's part of the state
 
 ---@class swarm.kind
----@field applies fun(on: swarm.path_state): any
+---@field applies? fun(on: swarm.path_state): any
 ---@field make? swarm.kind_step
 ---@field before? swarm.kind_step
 ---@field prepare? swarm.kind_step
@@ -39,13 +40,13 @@ local all = { members = require "paths.members" }
 local KEY_NAMES = { "keys-kept", "keys-updated", "keys-deleted", "keys-recreated" }
 
 ---@type fun(name: string): any[]
-local function put(name) return { "put", "keys-" .. name, new_value() } end
+local function put(name) return { "put", "keys-" .. name, unique_value() } end
 
 ---@param on swarm.path_state
 ---@param keys table
 ---@return integer? revision one that suits a compaction
 local function write_keys(on, keys)
-  on:write { put "updated", put "deleted", put "recreated", HAS_REVISIONS and put(new_value()) or nil }
+  on:write { put "updated", put "deleted", put "recreated", HAS_REVISIONS and put(unique_value()) or nil }
   on:write { put "updated", { "delete", "keys-recreated" } }
   on:write { put "recreated" }
   if not HAS_REVISIONS then return on:write { { "delete", "keys-deleted" } } end
@@ -193,7 +194,7 @@ local function through(cli, lease)
 end
 
 ---@type fun(name: string, lease: faultline.lease?): any[]
-local function leased(name, lease) return { "put", "leased-" .. name, new_value(), { lease = lease } } end
+local function leased(name, lease) return { "put", "leased-" .. name, unique_value(), { lease = lease } } end
 
 ---@type fun(on: swarm.path_state, ttl: number): faultline.lease?
 local function grant(on, ttl) return on:must("a grant", on.root, "grant", ttl) end
@@ -214,7 +215,7 @@ local function shuffle_leases(on, own)
     on:write {
       leased(old .. "detached"), leased(old .. "moved", new), leased(old .. "recreated"),
       leased(old .. "attached", new), { "delete", "leased-" .. old .. "deleted" },
-      HAS_REVISIONS and { "put", "leased-" .. old .. "kept", new_value(), { ignore_lease = true } } or nil,
+      HAS_REVISIONS and { "put", "leased-" .. old .. "kept", unique_value(), { ignore_lease = true } } or nil,
     }
     on:must("a revocation", through(on.root, doomed), "revoke")
     table.insert(own.revoked, doomed)
@@ -286,7 +287,7 @@ all.leases = {
   end,
   use = function(on, own)
     for _, lease in ipairs(HAS_REVISIONS and own.revoked or {}) do
-      refuses("a put with a revoked lease", on.own:put("leased-late", new_value(), { lease = lease.id }))
+      refuses("a put with a revoked lease", on.own:put("leased-late", unique_value(), { lease = lease.id }))
       refuses("the renewal of a revoked lease", on.own:lease(lease.id):keepalive())
     end
     if HAS_REVISIONS then
@@ -320,6 +321,35 @@ all.leases = {
       on:must("the revocation of a live lease", on.own:lease(lease.id), "revoke")
     end
     on.own:range("leased-", nil, { prefix = true })
+  end,
+}
+
+-- --- a crowd ---
+
+-- A batch or a buffer may hold only so many objects. Half of the keys share one lease. Only a
+-- seed with the dimension `size` has this kind.
+all.crowd = {
+  change = function(on, crowd)
+    if crowd.leases then return end
+
+    local grants, puts = {}, {}
+    crowd.leases = {}
+    for i = 1, on.dimensions.size do grants[i] = on.root:async("grant", 40*hour) end
+    for _, handle in ipairs(grants) do table.insert(crowd.leases, handle:await() or nil) end
+    for i, lease in ipairs(crowd.leases) do
+      table.insert(puts, { "put", "crowd-own-" .. i, unique_value(), { lease = lease } })
+      table.insert(puts, { "put", "crowd-shared-" .. i, unique_value(), { lease = crowd.leases[1] } })
+    end
+    for first = 1, #puts, OPERATIONS_PER_TXN do
+      on:write { table.unpack(puts, first, math.min(first + OPERATIONS_PER_TXN - 1, #puts)) }
+    end
+  end,
+  look = function(on) on.own:range("crowd-", nil, { prefix = true }) end,
+  use = function(on, crowd)
+    if not crowd.leases[1] then return end
+    on.own:lease(crowd.leases[1].id):ttl { keys = true }
+    for _, place in ipairs { 1, #crowd.leases } do on.own:lease(crowd.leases[place].id):revoke() end
+    dimensions.count("size", on.own:range("crowd-", nil, { prefix = true }) ~= false)
   end,
 }
 
@@ -358,8 +388,8 @@ end
 local function work(user)
   for key in ("kept revoked granted narrowed second withdrawn dissolved never"):gmatch "%a+" do
     key = "private/" .. key
-    local requests = { { "get", key }, { "delete", key }, { "txn", { success = { { "put", key, new_value() } } } } }
-    user:put(key, new_value())
+    local requests = { { "get", key }, { "delete", key }, { "txn", { success = { { "put", key, unique_value() } } } } }
+    user:put(key, unique_value())
     api.batch(user, #requests, function(i) return table.unpack(requests[i]) end)
   end
   api.batch(user, #values.BOUNDARY_KEYS, function(i) return "get", values.BOUNDARY_KEYS[i] end)
@@ -402,7 +432,7 @@ all.accounts = {
     for _, name in ipairs(accounts.changed) do
       local ada, newcomer = on:new_client(on.m, name.ada, "old"), on:new_client(on.m, name.new, "new")
       work(ada)
-      on:must("a new user's write", newcomer, "put", "private/second", new_value())
+      on:must("a new user's write", newcomer, "put", "private/second", unique_value())
       refuses("a user name that is in use", on.own:add_user(name.new, "other"))
 
       administer(on, { -- A name that returns inherits nothing.
@@ -448,11 +478,11 @@ all.alarms = {
     expect(#listed == (alarms.raised and 1 or 0), "a member recovers the alarms")
     if alarms.raised then
       local during = alarms.raised == "CORRUPT" and " during a corruption alarm" or " during a space alarm"
-      refuses("a put" .. during, on.own:put("alarm", new_value()))
+      refuses("a put" .. during, on.own:put("alarm", unique_value()))
       refuses("a lease" .. during, on.own:grant(1*hour))
       on:must("the end of an alarm", on.own, "disarm")
     end
-    on:must("a put after the alarms are cleared", on.own, "put", "alarm", new_value())
+    on:must("a put after the alarms are cleared", on.own, "put", "alarm", unique_value())
   end,
 }
 

@@ -8,6 +8,9 @@
 -- Between turns, members restart, and held messages arrive or are lost. The Raft paper's figure 8, double votes and
 -- stale votes are all draws of this scheme. Nothing heals before a majority has served, and the checkers decide.
 -- With five members, some rounds instead let the deposed leader return at once.
+--
+-- A step is a sync, or a send to a peer, in answer to a message: that is right after a vote or an append. The option
+-- `slow` slows only the pivot's clock, and no quorum exists without the pivot, so reads under a lease stay correct.
 
 local bursts = require "programs.bursts"
 local quorums = require "programs.quorums"
@@ -256,15 +259,6 @@ end
 ---@param c faultline.cluster
 ---@return boolean
 function turns.apply(c) return quorums.apply(c) and (checker_runs("history") or checker_runs("durability")) end
-
----@param c faultline.cluster
----@param is_drawn boolean
----@return boolean # whether this seed has turns in place of its other faults
-function turns.draw(c, is_drawn)
-  local is_wanted = param("turns", is_drawn)
-  if declare_param("turns", {}) == "true" then param_used("turns", "true", turns.apply(c)) end
-  return is_wanted and turns.apply(c)
-end
 
 -- Ends with all members connected.
 ---@param swarm swarm.state

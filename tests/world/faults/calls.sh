@@ -76,7 +76,7 @@ ends 0 run "$root/tests/world/faults/injector.lua" --jobs 1
 
 test_case "c:inject refuses wrong arguments at the caller's line"
 runs 2 'case.lua:1: c:inject: found .*"cutt"' "$start c:inject('cutt', {})"
-runs 2 'case.lua:1: c:inject: only a fuzzer takes .*call m:disk' "$start c:inject('bit_flip', { on = m })"
+runs 2 'case.lua:1: c:inject: "sick_host" names a pattern of other faults' "$start c:inject('sick_host', { on = m })"
 runs 2 'expected a table of options' "$start c:inject('crash', m)"
 runs 2 'the option to is required' "$start c:inject('cut', { on = m })"
 runs 2 '"during".*expected one of the options on' "$start c:inject('pause', { on = m, during = 1 })"
@@ -90,10 +90,10 @@ ends_saying 1 '(line 8): 0 of' explain overlap.lua --seed 1 --jobs 1
 test_case "the fuzzer of cores has exactly the faults that the table gives it"
 cp -r "$root/scenarios/swarm" .
 cat >swarm/agrees.lua <<'END'
-local faults, names = require "faults", require "names"
+local faults, choices = require "faults", require "choices"
 scenario "agrees" { run = function()
   for name, kind in pairs(fault_kinds()) do
-    expect((names.fault(name, faults.kinds) ~= nil) == (kind.fuzzers.cores or false), name)
+    expect((choices.fault(name, faults.kinds) ~= nil) == (kind.fuzzers.cores or false), name)
   end
 end }
 END
