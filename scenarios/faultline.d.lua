@@ -268,7 +268,7 @@
 ---@field times? integer `times = nil`: for drop, hold and duplicate on a core: act only on the first so many matching messages
 
 ---@class faultline.nemesis_options
----@field kinds? string[] `kinds = nil`: names as for --faults. nil: crash power_off pause slow stall skew isolate partition cut disk_stall; also available: crash_all blackout stop recreate node_loss delay late lag storm loss mtu reset move disk_bandwidth disk_error sync_error disk_full membership
+---@field kinds? string[] `kinds = nil`: names as for --faults. nil: crash power_off pause slow stall skew isolate partition cut disk_stall; also available: crash_all blackout stop recreate delete evict rollout node_loss volume_loss delay late lag storm loss mtu reset dns certificate move disk_bandwidth disk_error sync_error disk_full bit_flip membership update_member move_leader defrag compact
 ---@field on? faultline.cluster|faultline.any_machine|table `on = c`: the members, applications and sites to hit; lists may nest, and c stands for all members
 ---@field every? faultline.delay `every = uniform(1, 10)`: interval between faults
 ---@field during? faultline.duration `during =`: total duration; required
