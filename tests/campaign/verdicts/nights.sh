@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# nights.sh PROGRAM [SEEDS]: measures how a job fares once a flaw of tests/flaws/raft is accepted. README.md has the results.
+# nights.sh PROGRAM [SEEDS]: measures how a job fares once a flaw of tests/flaws/raft is accepted. README.md explains it.
 set -eu
 program=$(realpath "$1") seeds=${2:-20}
 flaws=$(cd "$(dirname "$0")/../../flaws/raft" && pwd)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# shrunk_tests.sh PROGRAM: measures whether shrunk tests survive a change of the server. README.md has the results.
+# shrunk_tests.sh PROGRAM: measures whether shrunk tests survive a change of the server. README.md explains it.
 # Each line gives the exit statuses with the flaw and without it, after a limit has grown by one and after it has doubled.
 set -eu
 program=$(realpath "$1")
