@@ -108,6 +108,19 @@ law.times("a proxy's outages reset the program once, and then each second", 1, f
   that(count == 9 or count == 10, "an outage of 8 s has as many resets")
 end)
 
+law.times("a watcher's key changes in a burst during a reconnection", 1, function()
+  local world, check = client("watches", "")
+  is("held", check "cut")
+  local most = 0
+  for _, reset in ipairs(world.find("reset", "a1")) do
+    for _, cut in ipairs(world.find("isolate", "a1")) do
+      local is_during = cut.time <= reset.time and reset.time < cut.to
+      if is_during then most = math.max(most, #world.find("change", nil, reset.time, cut.to)) end
+    end
+  end
+  that(most > 2, "several changes follow a reset while the program is cut off")
+end)
+
 law.each("the key changes at each request before a watcher's first value", { BOTH }, function(is_repeated)
   local world, check = client("watches", "", "", function(p, program)
     if is_repeated or p.life <= 3 then p.request("hello", function() return true end) end
