@@ -1,4 +1,5 @@
--- Runs a node of Maelstrom's workload lin-kv, which --server-binary names. scenarios/manual/guides/server.md has the rest.
+-- Runs a node of Maelstrom's workload lin-kv, which --server-binary names.
+-- scenarios/manual/guides/server.md has the rest.
 return {
   name = "maelstrom",
   protocol = "maelstrom",

@@ -1,4 +1,5 @@
--- What the audit asks of a sound cluster, and what it says of the rest, by scenarios/manual/reference/fuzzer-parameters.md.
+-- What the audit asks of a sound cluster, and what it says of the rest, by
+-- scenarios/manual/reference/fuzzer-parameters.md.
 -- test: sh ROOT/tests/harness/lua_laws/run.sh PROGRAM sim/script/audit FILE
 local law, new_cluster = require "law", require "cluster"
 local is, has, BOTH = law.is, law.has, law.BOTH

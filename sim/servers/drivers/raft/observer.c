@@ -138,7 +138,8 @@ static void see_sent(void *context, const struct server_peer_message *message, v
         observer->members[message->from].connections[message->to] = message->connection;
     }
     driver_show_status(observer, message->from);
-    if (!sim_ending_has_healed(observer->run->world)) { /* The final checks are short, and often show the harm. */
+    /* The final checks are short, and often show the harm. */
+    if (!sim_ending_has_healed(observer->run->world)) {
         check_shown_report_if_due(driver_rules_of(observer), own->sent.moment);
     }
 }

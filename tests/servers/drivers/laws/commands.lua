@@ -1,4 +1,5 @@
--- Start commands, the files that they name, and the places of placeholders, by scenarios/manual/reference/driver-strings.md.
+-- Start commands, the files that they name, and the places of placeholders, by
+-- scenarios/manual/reference/driver-strings.md.
 -- test: sh ROOT/tests/harness/lua_laws/run.sh PROGRAM sim/servers/drivers FILE
 local law, new_host = require "law", require "host"
 local is, has, BOTH = law.is, law.has, law.BOTH
