@@ -145,7 +145,7 @@ local WORKLOADS = {
   "monitoring", "rewrites", "lookups", "proxy",
 }
 -- Each of these endings aims at one bug. If the catalogue knows that the server has it, the plain first pass is enough.
--- That does not depend on --known, so a seed replays with and without that option.
+-- The choice does not depend on --known, so a seed replays with and without that option.
 local BUG_OF_ENDING = {
   idle_restart = "forgotten-removal", comeback = "raft#558", hasty_growth = "two-additions",
   sole_voter = "removed-leader",

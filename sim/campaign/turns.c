@@ -42,7 +42,7 @@ struct pace {
 
 /* --- the order of one unit's seeds --- */
 
-/* Of every `period` seeds, the first `length` give each case one turn. Both are 0 for a scenario without that tag. */
+/* A first pass: the first `length` of every `period` seeds run each case once. Both are 0 if a scenario has none. */
 struct pass {
     uint64_t length, period;
 };

@@ -72,7 +72,7 @@ static bool print_row_if_defining(const char *markdown, const char *term)
 
 struct lookup {
     char term[TERM_BYTES];
-    int count; /* Of the definitions that were printed. */
+    int count; /* The number of printed definitions. */
 };
 
 static void print_entries_of_page(void *context, const char *, const struct cmd_page *page)

@@ -169,7 +169,7 @@ static bool repeat_fuzz(const struct verify *verify, struct report_command *comm
         add_output(verify, &commands[i]);
         (void)run_again(verify, &commands[i], false);
         if (access(verify->again_db, F_OK) != 0) {
-            (void)run_again(verify, &commands[i], true); /* It is refused again at once. */
+            (void)run_again(verify, &commands[i], true); /* The rerun prints the refusal. */
             return false;
         }
         if (!report_bundle_compare(verify->earlier_db, verify->again_db, &own, stdout, error)) {

@@ -22,7 +22,7 @@ enum etcd_shell_kind {
     ETCD_SHELL_OTHER,    /* Syntax that is no part of a simple command, such as a subshell. */
 };
 
-/* It borrows its text. To read a script, start with {.text = script, .line = 1}. */
+/* A token borrows its text. To read a script, start with {.text = script, .line = 1}. */
 struct etcd_shell_token {
     enum etcd_shell_kind kind;
     const char *text;
