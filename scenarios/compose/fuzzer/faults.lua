@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Random faults for services. One fault of the network and one of a machine can be in effect at a time.
 local generator = require "generator"
+local loop = require "faultline.loop"
 local min = math.min
 
 local SHORTEST, LONGEST, LONGEST_GAP, USUAL_GRACE = 0.2, 10, 3, 10
@@ -79,61 +80,61 @@ local function one_or_all_peers(fault) return fault.share < 0.5 and fault.others
 local function few_peers(fault) return { table.unpack(fault.others, 1, min(#fault.others, FEW_PEERS)) } end
 
 ---@type {name: string, counts_as: string?, exclusion: string?, is_default: boolean?, is_only_named: boolean?,
----  is_named: boolean?, inject: fun(fault: faultline.service_fault)?}[]
+---  is_named: boolean?, act: fun(fault: faultline.service_fault)?}[]
 local kinds = {
-  { name = "isolate", is_default = true, inject = function(fault) split(fault, 1) end },
-  { name = "partition", is_default = true, inject = function(fault)
+  { name = "isolate", is_default = true, act = function(fault) split(fault, 1) end },
+  { name = "partition", is_default = true, act = function(fault)
     split(fault, 1 + math.floor(fault.share * #fault.others))
   end },
-  { name = "cut", is_default = true, inject = function(fault)
+  { name = "cut", is_default = true, act = function(fault)
     inject_and_undo(fault, "cut", { to = one_or_all_peers(fault) })
   end },
-  { name = "delay", is_default = true, inject = function(fault)
+  { name = "delay", is_default = true, act = function(fault)
     inject_and_undo(fault, "delay", { to = one_or_all_peers(fault) }, fault.length / 2)
   end },
-  { name = "loss", is_default = true, inject = function(fault)
+  { name = "loss", is_default = true, act = function(fault)
     inject_and_undo(fault, "loss", { to = few_peers(fault), loss = math.floor(5 + 45 * fault.share) / 100 })
   end },
-  { name = "late", is_only_named = true, inject = function(fault)
+  { name = "late", is_only_named = true, act = function(fault)
     inject_and_undo(fault, "late", { to = few_peers(fault), latency = SHORTEST + fault.share * LONGEST_LATENCY })
   end },
   { name = "pause", is_default = true },
-  { name = "slow", is_default = true, inject = function(fault)
+  { name = "slow", is_default = true, act = function(fault)
     inject_and_undo(fault, "slow", { factor = 2 + math.floor(98 * fault.share) })
   end },
   { name = "crash" },
   { name = "power_off" },
   { name = "stop" },
-  { name = "disk_stall", inject = function(fault)
+  { name = "disk_stall", act = function(fault)
     local ends_at = now() + fault.length
     fault.victim.app:disk { stall = fault.length }
     fault.project.await(fault.length, function() return now() >= ends_at or fault.project.is_quiet() end)
   end },
   -- Suites expect containers to share one clock.
-  { name = "skew", inject = function(fault)
+  { name = "skew", act = function(fault)
     for _, service in ipairs(fault.project.services) do service.app:clock { jump = 20 * fault.share - 10 } end
   end },
-  { name = "recreate", counts_as = "stop", inject = function(fault) end_and_restart(fault, "stop", true) end },
-  { name = "blackout", inject = black_out },
-  { name = "delete", is_default = true, inject = function(fault)
+  { name = "recreate", counts_as = "stop", act = function(fault) end_and_restart(fault, "stop", true) end },
+  { name = "blackout", act = black_out },
+  { name = "delete", is_default = true, act = function(fault)
     fault.victim.app:delete()
     fault.wait(fault.length)
   end },
-  { name = "evict", inject = function(fault)
+  { name = "evict", act = function(fault)
     fault.c:evict { fault.victim.app, table.unpack(fault.others) }
     fault.wait(fault.length)
   end },
-  { name = "rollout", inject = function(fault)
+  { name = "rollout", act = function(fault)
     fault.c:rollout()
     fault.wait(fault.length)
   end },
-  { name = "redeploy", is_only_named = true, inject = function(fault)
+  { name = "redeploy", is_only_named = true, act = function(fault)
     for _, service in ipairs(fault.candidates) do service.app:delete() end
     fault.project.count_pattern("redeploy")
     fault.wait(fault.length)
   end },
   { name = "node_loss", is_default = true },
-  { name = "volume_loss", is_only_named = true, inject = function(fault)
+  { name = "volume_loss", is_only_named = true, act = function(fault)
     fault.victim.app:volume_loss()
     fault.wait(fault.length)
   end },
@@ -148,10 +149,12 @@ for name, row in pairs(known) do
 end
 
 -- A kind without an injection of its own only needs a victim. The project restarts services, in their order.
+local steps = {}
 for _, kind in ipairs(kinds) do
   local row = known[kind.name]
+  steps[kind.name] = kind
   kind.exclusion = known[kind.counts_as or kind.name].exclusion
-  kind.inject = kind.inject or function(fault)
+  kind.act = kind.act or function(fault)
     if row.undo == "restart" then return end_and_restart(fault, row.method) end
     inject_and_undo(fault, kind.name, {})
   end
@@ -205,33 +208,40 @@ function module.plan(project)
   return lanes
 end
 
+---Each row waits for its own repair, so a lane has one fault at a time.
 ---@param project faultline.project
 ---@param lane table[]
 ---@param draw fun(n?: integer): number
 ---@param window {deadline: number}
 local function run_lane(project, lane, draw, window)
-  local await = project.await
+  local await, is_over = project.await, false
   local function must_stop() return now() >= window.deadline or project.is_quiet() end
-  local function wait(duration, is_over)
-    await(duration, function() return must_stop() or (is_over and is_over()) end)
+  local fault = { c = project.c, project = project }
+  function fault.wait(duration, is_done)
+    await(duration, function() return must_stop() or (is_done and is_done()) end)
   end
-  while true do
-    local gap, kind, scale, share = draw() * LONGEST_GAP, lane[draw(#lane)], draw(), draw()
-    local order, candidates = {}, {}
-    for i, service in ipairs(project.services) do table.insert(order, draw(i), service) end
-    if await(gap, function() return now() + SHORTEST >= window.deadline end) then return end
-    for _, service in ipairs(order) do
-      local is_ready = kind.exclusion == "network" and not service.is_complete or service.app.alive
-      if is_ready and is_eligible(project, service, kind) then candidates[#candidates + 1] = service end
-    end
-    local others = {}
-    for i = 2, #candidates do others[i - 1] = candidates[i].app end
-    if not must_stop() and #candidates >= (kind.exclusion == "network" and 2 or 1) and random_fault() then
-      kind.inject { c = project.c, project = project, victim = candidates[1], others = others, share = share,
-        length = min(SHORTEST + scale * scale * LONGEST, window.deadline - now()), wait = wait,
-        candidates = candidates }
-    end
-  end
+
+  loop.new { steps = steps, state = fault, are_faults = true }:run {
+    is_over = function() return is_over end,
+    before = function()
+      is_over = await(draw() * LONGEST_GAP, function() return now() + SHORTEST >= window.deadline end)
+    end,
+    draw = function()
+      local kind, scale, share, order = lane[draw(#lane)], draw(), draw(), {}
+      for i, service in ipairs(project.services) do table.insert(order, draw(i), service) end
+      fault.candidates, fault.others = {}, {}
+      for _, service in ipairs(is_over and {} or order) do
+        local is_ready = kind.exclusion == "network" and not service.is_complete or service.app.alive
+        if is_ready and is_eligible(project, service, kind) then table.insert(fault.candidates, service) end
+      end
+      if must_stop() or #fault.candidates < (kind.exclusion == "network" and 2 or 1) then return nil end
+
+      for i = 2, #fault.candidates do fault.others[i - 1] = fault.candidates[i].app end
+      fault.victim, fault.share = fault.candidates[1], share
+      fault.length = min(SHORTEST + scale * scale * LONGEST, window.deadline - now())
+      return kind.name
+    end,
+  }
 end
 
 ---Injects faults for `duration`. Returns a function that ends them, and waits until they are healed.

@@ -6,6 +6,7 @@
 #include "sim/script/api.h"
 #include "sim/script/diagnostics/source.h"
 #include "sim/script/file.h"
+#include "sim/script/modules.h"
 #include "sim/script/state.h"
 #include "sim/script/strict/calls.h"
 #include "sim/script/strict/lint.h"
@@ -28,7 +29,8 @@ static bool requires_known_module(const struct script_sources *sources, const st
             return true;
         }
     }
-    return script_node_is(module, SCRIPT_NODE_STRING, SCRIPT_GUARANTEES_MODULE);
+    return script_node_is(module, SCRIPT_NODE_STRING, SCRIPT_GUARANTEES_MODULE) ||
+           script_node_is(module, SCRIPT_NODE_STRING, SCRIPT_LOOP_MODULE);
 }
 
 /* True if the source can define globals that its text does not show. A file loaded at run time can define anything. */

@@ -2,8 +2,9 @@
 -- Injects faults while the scenario's run function sleeps, and heals them before it wakes. Its set-up, its own
 -- faults and its final checks were written for a healthy system, and would otherwise raise false alarms.
 local require = ...
+local loop = require "faults.loop"
 local native = require "native"
-local faults, list = native.faults, native.list
+local list = native.list
 local choose, ipairs, now, random, sleep, spawn = choose, ipairs, now, random, sleep, spawn
 local min, move, random_fault = math.min, table.move, random_fault
 
@@ -11,7 +12,6 @@ local SHORTEST_IDLE, ADDED_IDLE, SHORTEST_FAULT, LONGEST_FAULT = 2, 30, 0.05, 60
 local FAULTY_SHARE = 0.8 -- The rest of an idle period is for recovery.
 local BETWEEN_MACHINES = { partition = true, cut = true, delay = true, loss = true }
 local KINDS = fault_kinds()
-local OMITTED = { undo = function() end } -- A fault that a regression test leaves out takes its time all the same.
 
 local kinds = type(list) == "table" and list or {}
 for kind in (kinds == list and "" or list):gmatch("[^,]+") do kinds[#kinds + 1] = kind end
@@ -28,19 +28,22 @@ local function members() return c:members() end
 ---@return (faultline.member|faultline.application)[]
 local function machines() return move(apps, 1, #apps, #c + 1, c:members { removed = true }) end
 
--- The kinds that c:nemesis injects differently.
-local own_faults = {}
+-- A stall ends by itself, and a fault that a regression test leaves out takes its time all the same.
+local function repair_nothing() end
 
----An ignored error shows only when the program reads its data again, so every other fault ends with a power loss.
----@type fun(c: faultline.cluster, length: number, pool: fun(): table[]): table?
-function own_faults.disk_error(_, _, pool)
-  local victim, errors = choose(pool()), { [choose { "write", "sync" }] = choose { 0.2, 1 } }
+-- The kinds that c:nemesis injects differently. The others have its rows.
+---@type table<string, fun(on: nemesis.state, _: nil, length: number): function|false|nil>
+local steps = setmetatable({}, { __index = native.faults })
+
+-- An ignored error shows only when the program reads its data again, so every other fault ends with a power loss.
+function steps.disk_error(on)
+  local victim, errors = choose(on.pool()), { [choose { "write", "sync" }] = choose { 0.2, 1 } }
   local loses_power = random(2) == 1
   if not victim.alive then return nil end
-  if not random_fault() then return OMITTED end
+  if not random_fault() then return repair_nothing end
   victim:disk { error = errors }
 
-  return { undo = function()
+  return function()
     victim:disk { error = { write = 0, sync = 0 } }
     local has_given_up = not victim.alive and victim.status ~= 0
     if has_given_up then
@@ -48,23 +51,24 @@ function own_faults.disk_error(_, _, pool)
     elseif victim.alive and loses_power then
       c:inject("power_off", { on = victim }):undo()
     end
-  end }
+  end
 end
 
----@type fun(c: faultline.cluster, length: number, pool: fun(): table[]): table?
-function own_faults.stop(_, _, pool)
+function steps.stop(on)
   local running = {}
-  for _, machine in ipairs(pool()) do
+  for _, machine in ipairs(on.pool()) do
     if machine.alive and not machine.paused then running[#running + 1] = machine end
   end
   if #running == 0 then return nil end
 
   local victim = choose(running)
-  if not random_fault() then return OMITTED end
+  if not random_fault() then return repair_nothing end
   local fault = c:inject("stop", { on = victim })
-  if pool == applications then native.note_stop(victim) end
-  return fault
+  if on.pool == applications then native.note_stop(victim) end
+  return fault and fault.undo
 end
+
+function steps.disk_stall(...) return native.faults.disk_stall(...) or repair_nothing end
 
 ---@type fun(kind: string): boolean
 local function may_hit_members(kind)
@@ -77,7 +81,8 @@ end
 local longest_so_far = 0
 
 ---@param length number
-local function count_length(length)
+local function hold(length)
+  sleep(length)
   if length <= longest_so_far then return end
   longest_so_far = length
   native.count_long_fault(("%.1f"):format(length))
@@ -88,20 +93,19 @@ end
 ---@param duration number
 local function inject(pool, duration)
   local stop, longest = now() + FAULTY_SHARE * duration, min(duration / 2, LONGEST_FAULT)
-  while true do
-    local pause, kind, share = random() * longest / 4, choose(kinds), random()
-    if now() + pause + SHORTEST_FAULT >= stop then return end
-    sleep(pause)
-    local length = min(SHORTEST_FAULT + share * share * longest, stop - now())
-    if pool ~= members or may_hit_members(kind) then
-      local fault = (own_faults[kind] or faults[kind])(c, length, BETWEEN_MACHINES[kind] and machines or pool)
-      if fault or kind == "disk_stall" then
-        sleep(length)
-        count_length(length)
-      end
-      if fault then fault:undo() end
-    end
-  end
+  local on, pause, kind, share = { c = c }, 0, nil, 0
+  loop.new { steps = steps, state = on, hold = hold }:run {
+    is_over = function()
+      pause, kind, share = random() * longest / 4, choose(kinds), random()
+      return now() + pause + SHORTEST_FAULT >= stop
+    end,
+    before = function() return pause end,
+    draw = function()
+      if pool == members and not may_hit_members(kind) then return nil end
+      on.pool = BETWEEN_MACHINES[kind] and machines or pool
+      return kind, nil, min(SHORTEST_FAULT + share * share * longest, stop - now())
+    end,
+  }
 end
 
 ---@param duration number

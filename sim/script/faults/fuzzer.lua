@@ -2,12 +2,13 @@
 -- `fuzzer "name" {…}`: a scenario that is made from an author's rows of options, steps, cases and invariants.
 --
 -- A seed draws its options, boots, and takes one case. The default case starts random steps under c:nemesis. Each
--- step is a task of its own, so steps overlap each other and the faults. The invariants are checked after each step,
--- and again when all faults have ended. The audit comes last.
+-- step is a task of its own, so steps overlap each other and the faults. A step that injects a fault returns its
+-- repair. The invariants are checked after each step, and again when all faults have ended. The audit comes last.
 local require = ...
+local loop = require "faults.loop"
 local native = require "native"
 local choose, choose_evenly, expect, ipairs, now, offers = choose, choose_evenly, expect, ipairs, now, offers
-local pairs, param, random, reached, sleep, spawn, type = pairs, param, random, reached, sleep, spawn, type
+local pairs, param, random, reached, sleep, type = pairs, param, random, reached, sleep, type
 local choose_in_turn = choose_in_turn
 
 local FAULTS = { "crash", "power_off", "stop", "pause", "isolate", "partition", "cut", "delay", "disk_stall" }
@@ -16,10 +17,9 @@ local DURATION, LONGEST_FAULT = 20, 4 -- In election timeouts.
 local WEIGHT_MAX = 100
 local OPEN_STEPS_MAX = 16 -- An outage would otherwise pile up steps that wait.
 
----@class fuzzer.row a step or a case
+---@class fuzzer.row: fuzz.step a step or a case
 ---@field weight integer
 ---@field needs? string a capability
----@field act fun(run: table, m: faultline.member?)
 
 -- --- the declaration ---
 
@@ -143,29 +143,29 @@ end
 ---@param steps table<string, fuzzer.row>
 ---@param check fun()
 local function take_random_steps(run, steps, check)
-  local c, deck, open_count = run.c, deck_of(steps), 0
+  local c, deck = run.c, deck_of(steps)
   local during, kinds = param("duration", DURATION * E), draw_faults(c)
   local stop = now() + during
   if #kinds > 0 then
     c:nemesis { kinds = kinds, during = during, every = { E / 10, 4 * E }, heal_after = { E / 10, LONGEST_FAULT * E } }
   end
 
-  while now() < stop do
-    sleep(random() * choose { E / 100, E / 10, E / 2 })
-    if #deck > 0 and open_count < OPEN_STEPS_MAX then
-      local name, m = choose(deck), choose(c:members())
-      open_count = open_count + 1
-      spawn(function()
-        steps[name].act(run, m)
-        open_count = open_count - 1
-        count_row("step", name, true)
-        check()
-      end)
-    end
-  end
+  local function hold() sleep(random(0.1, 1.0) * LONGEST_FAULT * E) end
+  local tasks = loop.new { steps = steps, state = run, hold = hold }
+  tasks:run {
+    is_over = function() return now() >= stop end,
+    before = function() return random() * choose { E / 100, E / 10, E / 2 } end,
+    draw = function()
+      if #deck > 0 and tasks.task_count < OPEN_STEPS_MAX then return choose(deck), choose(c:members()) end
+    end,
+    as_task = function(name)
+      count_row("step", name, true)
+      check()
+    end,
+  }
 
   sleep(LONGEST_FAULT * E)
-  while open_count > 0 do sleep(E / 4) end
+  while tasks.task_count > 0 do sleep(E / 4) end
 end
 
 ---An invariant checks something if it returns a value, which must then be true, or if it evaluates an assertion. A

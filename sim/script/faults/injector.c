@@ -120,6 +120,15 @@ static int count_refusal(lua_State *lua)
     return 0;
 }
 
+/* native.count_compaction(): the run has asked for one as a fault. */
+static int count_compaction(lua_State *lua)
+{
+    struct sim_world *world = world_of(lua);
+    sim_count_fault(world, "compaction");
+    sim_count_kind(world, SIM_KIND_COMPACT);
+    return 0;
+}
+
 /* native.refuse(message): an error at the scenario's line. */
 static int refuse(lua_State *lua)
 {
@@ -135,6 +144,7 @@ static int refuse_value(lua_State *lua)
 void script_injector_push_natives(lua_State *lua)
 {
     static const luaL_Reg native[] = {{"as_owner", call_as_owner},
+                                      {"count_compaction", count_compaction},
                                       {"count_refusal", count_refusal},
                                       {"filter_messages", script_call_filter_messages},
                                       {"machine", to_machine},

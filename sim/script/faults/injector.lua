@@ -254,21 +254,23 @@ local function once(act)
 end
 
 ---Like any other fault, a request returns at once, and the scenario does not learn its reply.
----@param send fun(c: faultline.cluster, m: faultline.member)
+---@param send fun(c: faultline.cluster, m: faultline.member, amount: number?)
 ---@return fun(c: faultline.cluster, options: table): function|false, string?
 local function request(send)
   return function(c, options)
     local m = native.machine(options.on, "c:inject: on")
     if not m.alive then return false, m.name .. " is down" end
-    spawn(send, c, m)
+    spawn(send, c, m, options.amount)
     return function() end
   end
 end
 
----@type fun(c: faultline.cluster, m: faultline.member)
-local function compact(c, m)
+---The server cannot tell this request from a workload's, so the injector counts it.
+---@type fun(c: faultline.cluster, m: faultline.member, revision: integer?)
+local function compact(c, m, revision)
   if not offers("revisions") then return m:compact() end
-  c:client { endpoints = m }:compact(m.revision)
+  native.count_compaction()
+  c:client { endpoints = m }:compact(revision or m.revision)
 end
 
 -- --- several victims ---
@@ -398,7 +400,7 @@ local KINDS = {
   certificate = with_victim(expire_certificate),
 
   defrag = with_victim(request(function(_, m) m:defrag() end)),
-  compact = with_victim(request(compact)),
+  compact = with_amount(request(compact)),
   move_leader = with_victim(request(function(c, m) c:move_leader(m) end)),
   update_member = with_victim(request(function(c, m) c:update_member(m) end)),
 

@@ -220,6 +220,9 @@ static int call_require(lua_State *lua)
     if (strcmp(name, SCRIPT_GUARANTEES_MODULE) == 0) {
         lua_newtable(lua);
         script_module_open(lua, "guarantees");
+    } else if (strcmp(name, SCRIPT_LOOP_MODULE) == 0) {
+        lua_newtable(lua);
+        script_module_open(lua, "faults.loop");
     } else {
         script_source_load(lua, find_module(lua, name));
         lua_call(lua, 0, 1);
