@@ -25,14 +25,14 @@ declare_param("compactions", {})
 audits.declare()
 
 scenario "swarm: membership of a server" {
-  tags = { "swarm", "short", ("first-pass:%d/%d"):format(#order, #order), "adapts-to-server",
+  tags = { "swarm", ("first-pass:%d/%d"):format(#order, #order), "adapts-to-server",
     "former-scenario:swarm: server with a driver", "former-file:scenarios/swarm/drivers.lua" },
   seeds = SEED_COUNT, seeds_per_boot = SEED_COUNT, limit = 120*min,
   needs = { "replication", "failover" }, cluster = world.cluster, network = world.network,
   run = function(c)
     if #c < 3 then not_applicable("changes of membership need three members") end
     c:await_healthy { within = 60 * E }
-    local on = roster.new(faults.begin(c, world, {}))
+    local on = roster.new(faults.begin(c, world))
     local release_leases = leases.accompany(c)
     on:serve(on.voters)
     c:end_boot()

@@ -17,6 +17,7 @@
 #include "sim/campaign/stuck.h"
 #include "sim/campaign/time_left.h"
 #include "sim/campaign/turns.h"
+#include "sim/campaign/turns.h"
 #include "sim/campaign/verdicts/inputs.h"
 #include "sim/campaign/verdicts/scenario_reasons.h"
 #include "sim/campaign/workers/load_watchdog.h"
@@ -562,6 +563,9 @@ bool campaign_run(struct campaign *campaign, const struct campaign_options *opti
                       campaign_plan_has_units(&campaign->plan, &options->plan, error) &&
                       campaign_fuzzer_params_exist(&campaign->plan, &options->plan, error);
     if (is_planned) {
+        if (!options->remembered || !options->remembered->is_whole_campaign) {
+            campaign_turns_complete_passes(&campaign->plan, &options->plan);
+        }
         campaign_plan_add_retries(&campaign->plan, &options->plan, options->remembered);
     }
     if (!is_planned || (options->planned && !options->planned(options->context, &campaign->plan, error))) {

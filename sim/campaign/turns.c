@@ -2,6 +2,8 @@
 #include "sim/campaign/turns.h"
 
 #include "sim/base/affixes.h"
+#include "sim/base/memory.h"
+#include "sim/campaign/night/retries.h"
 #include "sim/campaign/sharding.h"
 #include "sim/campaign/tags.h"
 
@@ -13,6 +15,9 @@ enum { SHORT_TURNS = 16, TRIALS_PER_TURN = 8, SEEDS_PER_FIRST_START = 4 };
 /* A scenario with the tag "late" has a costly boot, which must not delay quick findings. It waits until the fuzzer for
  * drivers has had three boots, which include both sizes of a cluster. */
 enum { LATE_ROUNDS = 2 };
+/* The first few seeds of the fuzzer for drivers have its cheapest cases. A cycle of other cases, as of the membership,
+ * comes after these, but does not wait for the rest of their boot. */
+enum { SEEDS_BEFORE_CYCLE = 4 };
 
 static uint64_t first_round_of(const struct campaign_unit *unit)
 {
@@ -66,6 +71,46 @@ static struct pass pass_of(const struct campaign_unit *unit)
         }
     }
     return (struct pass){0};
+}
+
+uint64_t campaign_turns_missing_seeds(const struct campaign_unit *unit, uint64_t *first)
+{
+    const struct pass pass = pass_of(unit);
+    if (pass.length == 0 || unit->seed_first == 0 || unit->seed_last <= unit->seed_first ||
+        unit->seed_last - unit->seed_first >= pass.period) {
+        return 0;
+    }
+
+    uint64_t seed_count = unit->seed_last - unit->seed_first + 1;
+    uint64_t missing_count = seed_count < pass.length ? seed_count : pass.length;
+    for (uint64_t seed = unit->seed_first; seed <= unit->seed_last; seed++) {
+        missing_count -= campaign_block_offset(pass.period, seed) < pass.length;
+    }
+
+    uint64_t next_start =
+        unit->seed_first - campaign_block_offset(pass.period, unit->seed_first) + pass.period;
+    *first = unit->seed_last < next_start ? next_start : unit->seed_last + 1;
+    return missing_count;
+}
+
+void campaign_turns_complete_passes(struct campaign_plan *plan, const struct campaign_plan_options *options)
+{
+    bool is_fuzzing = sim_target_or_default(options->target)->choices.is_fuzzing;
+    if (!is_fuzzing || options->exhaust || options->more_seed_count > 0) {
+        return;
+    }
+
+    for (struct campaign_unit *unit = plan->units; unit < plan->units + plan->unit_count; unit++) {
+        uint64_t first = 0;
+        uint64_t count = campaign_turns_missing_seeds(unit, &first);
+        if (count > 0) {
+            assert(!unit->retries);
+            unit->retries = sim_allocate(sizeof *unit->retries);
+            *unit->retries =
+                (struct campaign_retries){.fresh_first = unit->seed_first, .fresh_last = unit->seed_last};
+            campaign_retries_add(unit->retries, (struct campaign_span){first, first + count - 1, true});
+        }
+    }
 }
 
 /* A range that begins inside a period runs in three stretches, so that its first tasks are a pass all the same:
@@ -141,6 +186,23 @@ static uint64_t task_place_of(const struct stretches *stretches, uint64_t nth)
 
 /* --- rounds --- */
 
+/* Any so many seeds of such a unit have each of its cases once. */
+static bool is_cyclic(const struct campaign_unit *unit)
+{
+    const struct pass pass = pass_of(unit);
+    return pass.length > 0 && pass.length == pass.period;
+}
+
+static bool has_cyclic_unit(const struct campaign_plan *plan)
+{
+    for (size_t slot = 0; slot < plan->unit_count; slot++) {
+        if (is_cyclic(&plan->units[slot])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct pace pace_of(const struct campaign_plan *plan, const struct campaign_unit *unit)
 {
     /* All trials at once could leave no time for the seeds, above all if each trial boots a server's cluster. */
@@ -158,9 +220,9 @@ static struct pace pace_of(const struct campaign_plan *plan, const struct campai
         return pace;
     }
 
-    const struct pass pass = pass_of(unit);
-    if (pass.length > 0 && pass.length == pass.period) { /* Any so many seeds have each case once. */
-        return (struct pace){pass.length, pass.length, pass.length};
+    if (is_cyclic(unit)) {
+        uint64_t length = pass_of(unit).length;
+        return (struct pace){length, length, length};
     }
 
     const struct stretches stretches = stretches_of(plan, unit);
@@ -169,6 +231,10 @@ static struct pace pace_of(const struct campaign_plan *plan, const struct campai
         boot - campaign_block_offset(boot, campaign_shard_seed(plan, unit, stretches.first));
     uint64_t turn = rank_of(plan, unit) == RANK_SHORT ? SHORT_TURNS * boot : boot;
     struct pace pace = {rest_of_boot, turn, turn};
+    if (pace.first > SEEDS_BEFORE_CYCLE && has_cyclic_unit(plan)) {
+        pace.second += pace.first - SEEDS_BEFORE_CYCLE;
+        pace.first = SEEDS_BEFORE_CYCLE;
+    }
     if (stretches.pass_count > pace.first + pace.second) {
         pace.second = stretches.pass_count - pace.first;
     }

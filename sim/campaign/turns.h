@@ -6,7 +6,10 @@
  *
  * The law of a scenario with a first pass: each of the pass's cases that a range of seeds contains has a turn before any has
  * a second, wherever the range begins. The scenario finishes that pass in the second round. If the pass is its whole
- * period, each round has one pass. */
+ * period, each round has one pass.
+ *
+ * A seed alone decides its case, so a short range may lack the pass. The campaign then adds seeds of the next one, until it
+ * has as many cases as a range of the same length from seed 1: 777..780 also runs 801..804, and runs those first. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_CAMPAIGN_TURNS_H
 #define SIM_CAMPAIGN_TURNS_H
@@ -21,6 +24,11 @@ struct campaign_place {
 
 struct campaign_place campaign_turns_place(const struct campaign_plan *plan, uint64_t task);
 uint64_t campaign_turns_task(const struct campaign_plan *plan, struct campaign_place place);
+
+/* Returns how many seeds, from `*first` on, the unit's range lacks of its first pass. A single seed lacks none. */
+uint64_t campaign_turns_missing_seeds(const struct campaign_unit *unit, uint64_t *first);
+/* Adds them to a fuzz campaign with one range of seeds. Call it before campaign_plan_add_retries. */
+void campaign_turns_complete_passes(struct campaign_plan *plan, const struct campaign_plan_options *options);
 
 /* plan.c: how many tasks of this shard a unit has. An endless one has more than any campaign can run. */
 uint64_t campaign_unit_task_count(const struct campaign_plan *plan, const struct campaign_unit *unit);

@@ -8,11 +8,11 @@
 enum { PASS = 8, PERIOD = 20, CASES = 3, SEEDS_MAX = 5 * PERIOD, UNIT_COUNT = 3 };
 
 static const char *const passing_tags[] = {"swarm", "first-pass:8/20", NULL};
-static const char *const cyclic_tags[] = {"swarm", "short", "first-pass:3/3", NULL};
+static const char *const cyclic_tags[] = {"swarm", "first-pass:3/3", NULL};
 static const char *const plain_tags[] = {"swarm", NULL};
 static const struct script_scenario scenarios[UNIT_COUNT] = {{.tags = passing_tags, .seeds_per_boot = 4},
                                                              {.tags = cyclic_tags, .seeds_per_boot = 21},
-                                                             {.tags = plain_tags, .seeds_per_boot = 4}};
+                                                             {.tags = plain_tags, .seeds_per_boot = 8}};
 
 struct order {
     size_t count;
@@ -70,15 +70,38 @@ Test(campaign_turns, each_case_of_a_pass_has_a_turn_before_any_other_seed)
     }
 }
 
+Test(campaign_turns, any_range_gets_as_many_cases_of_the_pass_as_one_from_seed_1)
+{
+    for (uint64_t first = 1; first <= 2 * PERIOD; first++) {
+        for (uint64_t count = 2; count <= 2 * PERIOD; count++) {
+            const struct campaign_unit unit = {.scenario = &scenarios[0],
+                                               .seed_first = first,
+                                               .seed_last = first + count - 1};
+            uint32_t cases = 0;
+            for (uint64_t seed = unit.seed_first; seed <= unit.seed_last; seed++) {
+                cases |= (uint32_t)((seed - 1) % PERIOD < PASS) << (seed - 1) % PERIOD;
+            }
+
+            uint64_t added = 0;
+            for (uint64_t left = campaign_turns_missing_seeds(&unit, &added); left > 0; left--, added++) {
+                uint32_t own_case = 1u << (added - 1) % PERIOD;
+                cr_assert(added > unit.seed_last && (added - 1) % PERIOD < PASS && !(cases & own_case));
+                cases |= own_case;
+            }
+            cr_assert_eq((uint64_t)__builtin_popcount(cases), count < PASS ? count : PASS);
+        }
+    }
+}
+
 Test(campaign_turns, every_scenario_has_a_turn_before_a_cycle_of_cases_repeats)
 {
     for (uint64_t first = 1; first <= 2 * PERIOD; first++) {
         const struct order order = order_of(first, first + 2 * PERIOD, 0, 1);
         size_t counts[UNIT_COUNT] = {0};
-        for (size_t task = 0; counts[0] == 0 || counts[2] == 0; task++) {
+        for (size_t task = 0; counts[1] <= CASES; task++) {
             counts[order.units[task]]++;
         }
-        cr_assert_eq(counts[1], CASES, "from seed %lu", first);
+        cr_assert(counts[0] > 0 && counts[2] > 0 && counts[2] <= 4, "from seed %lu", first);
     }
 }
 
