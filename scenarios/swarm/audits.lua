@@ -1,8 +1,7 @@
 -- Which steps of c:audit a seed runs. The first two are cheap, so every seed has them. Seeds take turns at the others,
 -- and at the member that fails.
 
-local faults = require "faults"
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 
 local audits = {}
 
@@ -14,9 +13,7 @@ audits.ALL = USUAL .. ",idle,lead,minority,membership"
 local given_steps -- The user's choice, if there is one.
 
 function audits.declare()
-  local values = { "none" }
-  for name in audits.ALL:gmatch "[^,]+" do table.insert(values, name) end
-  given_steps = declare_param("audit", { values = values, list = true })
+  given_steps = declare_param("audit", { values = { "none", table.unpack(kit.split(audits.ALL)) }, list = true })
 end
 
 -- Lets the report list the steps that no seed ran, even if every seed ends before its audit.
@@ -27,16 +24,11 @@ function audits.announce(c) c:audit { steps = {} } end
 ---@param steps string separated by commas; the parameter `audit` replaces them
 ---@return boolean may_go_on if not, the script should end, so that the final checks tell the cause
 function audits.run(c, steps)
-  local list, running = {}, {}
-  for name in param("audit", steps):gmatch "[^,]+" do
-    if name ~= "none" then table.insert(list, name) end
-  end
-  for _, m in ipairs(c:members { removed = true }) do
-    if m.alive and m.role ~= "learner" then table.insert(running, m) end
-  end
+  local list = kit.split(param("audit", steps))
+  local running = kit.serving(c)
   if #list == 0 or #running == 0 then return true end
 
-  local kinds = faults.tolerated(c, { "isolate", "crash", "power_off" })
+  local kinds = kit.tolerated(c, { "isolate", "crash", "power_off" })
   local fault = kinds[1] and choose_evenly("fault of the audit", kinds) -- A single member in memory tolerates none.
   local _, gap = c:audit { steps = list, victims = choose_evenly("victim of the audit", running), fault = fault }
   return gap ~= "abandoned"
@@ -52,27 +44,37 @@ function audits.run_step(c, step)
   return gap ~= "abandoned"
 end
 
+-- Waits until a healed cluster serves again. Without the guarantee `progress` there is no audit, and a leader must do.
+---@param c faultline.cluster
+---@return any has_recovered if not, the script should end, so that the final checks tell the cause
+function audits.recovers(c)
+  if offers("revisions") then
+    c:await_healthy { within = 60*s + 60 * E }
+    return true
+  end
+  local may_go_on = audits.run_step(c, "serve")
+  if may_go_on ~= nil then return may_go_on end
+  return kit.await(20 * E, function() return kit.is_led(c) end)
+end
+
 -- A core that claims etcd's behaviour must recover under load. Another need not bear load or loss, so if it fails a
 -- write, those stop for an audit. After `swarm.is_stuck`, the script must end, so that the final checks tell the cause.
 ---@param swarm swarm.state
----@param prober faultline.client
-function audits.await_write(swarm, prober)
-  if offers("etcd") then return faults.await_answer(swarm, prober) end
-  local c, running = swarm.c, {}
-  if c:client { timeout = 2*s + swarm.world.cluster.election, endpoints = c:leader() }:put("rest", "x") then return end
+function audits.await_write(swarm)
+  if offers("etcd") then return swarm:await_answer(swarm.prober) end
+  local c = swarm.c
+  if c:client { timeout = 2*s + E, endpoints = c:leader() }:put("rest", "x") then return end
 
-  for _, client in ipairs(swarm.clients) do
-    if not swarm.paused[client.id] then table.insert(running, client) end
-  end
-  setup.pause_clients(swarm)
-  setup.clean_network(swarm)
+  local running = kit.filter(swarm.clients, function(client) return not swarm.paused[client.id] end)
+  swarm:pause_clients()
+  swarm:clean_network()
   swarm.is_stuck = not audits.run_step(c, "serve")
 
   for _, client in ipairs(running) do
     if swarm.paused[client.id] then client:resume() end
     swarm.paused[client.id] = nil
   end
-  setup.resume(swarm)
+  swarm:resume()
 end
 
 ---@param adds_no_fault? boolean the seed is short, or the user has chosen the faults

@@ -18,12 +18,11 @@ scenario "swarm: beyond what is promised, still safe" {
     swarm.is_beyond = true
     clients.employ(swarm)
     for _ = 1, world.rounds do
-      faults.loop(swarm, now() + random(3.0, 15.0), 2 * world.pace, function()
+      swarm:strike_for(random(3.0, 15.0), 2 * world.pace, function()
         if random(4) == 1 then swarm.round = swarm.round + 1 end -- What is under way stays.
       end)
-      if random(2) == 1 then faults.heal(swarm) end
+      if random(2) == 1 then swarm:heal() end
     end
-    swarm.is_over = true
-    faults.heal(swarm)
+    swarm:finish()
   end,
 }

@@ -1,6 +1,8 @@
 -- What a seed draws, and how a user's parameters and --faults replace that. A fuzzer draws first and decides
 -- afterwards, so that a parameter shifts no other draw.
 
+local kit = require "toolkit"
+
 local choices = {}
 
 ---@param set table<string, any>
@@ -30,22 +32,15 @@ function choices.first_given(list)
   return first
 end
 
--- A case takes the place of a seed's other faults. `--param NAME=true` gives it to every seed, and some must run it.
----@param name string
----@param is_drawn boolean
----@param can_run boolean
----@return boolean
-function choices.takes_case(name, is_drawn, can_run)
-  local is_wanted = param(name, is_drawn and can_run)
-  if declare_param(name, {}) == "true" then param_used(name, "true", can_run) end
-  return is_wanted and can_run
-end
+-- A parameter that is a list with commas, or `none`.
+---@type fun(name: string, drawn: string[]): string[]
+function choices.list(name, drawn) return kit.split(param(name, #drawn > 0 and table.concat(drawn, ",") or "none")) end
 
 -- --- faults ---
 
 -- A fuzzer may define a fault under its alias.
 ---@param word string
----@param kinds table<string, function>
+---@param kinds table<string, fuzz.step>
 ---@return string? # its key in `kinds`
 function choices.fault(word, kinds)
   if kinds[word] then return word end
@@ -55,30 +50,29 @@ function choices.fault(word, kinds)
   end
 end
 
----@param kinds table<string, function>
+---@param kinds table<string, fuzz.step>
 ---@return string[]? # the keys that --faults names; nil without it, and for `all`
 function choices.requested_faults(kinds)
   local option, list = requested_faults() or "all", {}
   if option == "all" then return nil end
-  for word in (option == "none" and "" or option):gmatch "[^,]+" do
+  for _, word in ipairs(kit.split(option)) do
     list[#list + 1] = choices.fault(word, kinds) or error(("--faults: this fuzzer has no fault %s"):format(word), 0)
   end
   return list
 end
 
 -- Declares `faults` for the fuzzers of servers.
----@param kinds table<string, function>
+---@param kinds table<string, fuzz.step>
 ---@return string? given
 function choices.declare_faults(kinds)
   -- The last three need the built-in core, and a run that asks for them says so.
-  local unlisted, offered = { "disk", "clock", "delay", "compound", "disk_failure", "replace" }, {}
-  for kind in pairs(kinds) do offered[kind] = true end
-  for _, kind in ipairs(unlisted) do offered[kind] = nil end
-  return declare_param("faults", { values = choices.keys(offered), unlisted = unlisted, list = true })
+  local unlisted = { "disk", "clock", "delay", "compound", "disk_failure", "replace" }
+  local offered = kit.others(choices.keys(kinds), table.unpack(unlisted))
+  return declare_param("faults", { values = offered, unlisted = unlisted, list = true })
 end
 
 -- Call it once all kinds are defined.
----@param kinds table<string, function>
+---@param kinds table<string, fuzz.step>
 ---@return string? requested the list from --faults, which is empty for `none`
 ---@return boolean are_pinned the user has chosen the faults, so the fuzzer adds none
 function choices.pinned_faults(kinds)
@@ -124,8 +118,7 @@ function choices.subset(name, all, most, defined, requested)
     given = declare_param(name, { values = choices.keys(defined), list = true })
   end
 
-  local turns, drawn, rest = { true }, {}, {}
-  for i = 2, math.floor(2 * #all / (2 + most) + 0.5) do turns[i] = false end
+  local turns, drawn, rest = kit.pad({ true }, math.floor(2 * #all / (2 + most) + 0.5), false), {}, {}
   for _, item in ipairs(shuffle { table.unpack(all) }) do
     table.insert(choose_evenly(name .. " " .. item, turns) and drawn or rest, item)
   end

@@ -8,7 +8,7 @@ local clients = {}
 -- A lease, kept alive for a while, with a key on it, beside one that is kept all the while.
 local function hold_leases(swarm, cli, number)
   local lasting
-  while not swarm.is_over do
+  swarm:work(function() return 500*ms end, function()
     if not lasting or not lasting:alive() then
       lasting = cli:grant(random(2, 6))
       if lasting then lasting:auto(true) end
@@ -21,13 +21,12 @@ local function hold_leases(swarm, cli, number)
       lease:auto(false)
       if random(2) == 1 then lease:revoke() end
     end
-    sleep(500*ms)
-  end
+  end)
 end
 
 -- Mutual exclusion with a fencing token, as etcd's own recipe does it.
 local function hold_locks(swarm, cli)
-  while not swarm.is_over do
+  swarm:work(function() return random(0.1, 1.0) end, function()
     local lease = cli:grant(random(2, 5))
     local is_election = random(3) == 1
     local election = lease and is_election and cli:elect("office", { lease = lease, within = 10*s })
@@ -43,12 +42,11 @@ local function hold_locks(swarm, cli)
     if election then cli:resign(election) end
     if lock then cli:unlock(lock) end
     if lease then lease:revoke() end
-    sleep(random(0.1, 1.0))
-  end
+  end)
 end
 
 local function follow(swarm, cli)
-  while not swarm.is_over do
+  swarm:work(function() return 10*ms end, function()
     local careful = random(2) == 1
     local watch = cli:watch("", {
       ["end"] = "\0", fragment = true, progress = true, require_leader = careful, prev_kv = random(2) == 1,
@@ -66,8 +64,7 @@ local function follow(swarm, cli)
     end
     watch:cancel()
     if random(5) == 1 then cli:sync() end
-    sleep(10*ms)
-  end
+  end)
 end
 
 -- Without keepalive, a connection whose other end lost its power would be waited for
@@ -84,21 +81,17 @@ local function client(swarm)
   return cli
 end
 
+-- `count` names the option of the seed that says how many clients run it.
+local WORKLOADS = {
+  { count = "leases", run = hold_leases }, { count = "locks", run = hold_locks }, { count = "watches", run = follow },
+  { count = "api_clients", run = api_calls.run },
+}
+
 -- Put them all to work; they end once `swarm.is_over`.
 function clients.employ(swarm)
-  local c = swarm.c
-  swarm.load = c:load(swarm.world.work)
-  for i = 1, swarm.world.leases do
-    spawn(hold_leases, swarm, client(swarm), i)
-  end
-  for _ = 1, swarm.world.locks do
-    spawn(hold_locks, swarm, client(swarm))
-  end
-  for _ = 1, swarm.world.watches do
-    spawn(follow, swarm, client(swarm))
-  end
-  for _ = 1, swarm.world.api_clients do
-    spawn(api_calls.run, swarm, client(swarm))
+  swarm.load = swarm.c:load(swarm.world.work)
+  for _, row in ipairs(WORKLOADS) do
+    for number = 1, swarm.world[row.count] do spawn(row.run, swarm, client(swarm), number) end
   end
   if swarm.world.api_clients > 0 then api_calls.target_candidates(swarm) end
 end

@@ -1,7 +1,7 @@
 -- The default fuzz campaign for servers with a Lua driver. It uses only the operations and faults that the driver
 -- declares, and expects nothing itself: the audit and the checkers of the driver's guarantees decide.
 --
--- A seed takes the first of these cases whose turn it is; `run_after_boot` has their shares:
+-- A seed takes the first of these cases whose turn it is; CASES has the shares of all but the last two:
 --
 --     the tour or the procedures ─▶ rounds of leases ─▶ turns ─▶ a group of recoveries ─▶ handovers ─▶ one recovery
 --       ─▶ sequences, random faults or both
@@ -12,10 +12,9 @@ if offers("revisions") then return end
 
 local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
-local chains = require "programs.chains"
+local cases = require "cases"
 local choices = require "choices"
 local compaction_requests = require "programs.compaction_requests"
-local degradations = require "programs.degradations"
 local dimensions = require "dimensions"
 local disk_errors = require "programs.disk_errors"
 local disk_names = require "programs.disk_names"
@@ -23,17 +22,16 @@ local faults = require "faults"
 local general = require "workloads.general"
 local handovers = require "programs.handovers"
 local interleavings = require "programs.interleavings"
+local kit = require "toolkit"
 local lease_rounds = require "programs.lease_rounds"
 local leases = require "workloads.leases"
 local limit_livelock = require "programs.livelock"
 local operator = require "programs.operator"
-local rare_points = require "programs.rare_points"
 local recoveries = require "programs.recoveries"
 local repeated_election = require "programs.repeated_election"
 local sequences = require "programs.sequences"
-local setup = require "sequences.setup"
-local shared = require "programs.faults"
 local tour = require "programs.tour"
+local triggered = require "faults.triggered"
 local turns = require "programs.turns"
 
 -- Through small socket buffers, the data of --cluster would take longer than any deadline here.
@@ -68,56 +66,9 @@ function workloads.swaps(client, value)
   if err and err.code == "invalid argument" then client:put("swap", value) end -- Maelstrom's swap creates no key.
 end
 
-workloads.leases = leases.step
-
----@param list string[]
----@param optional table<string, string> the capability that each further name needs
----@return string[]
-local function offered(list, optional)
-  for name, capability in pairs(optional) do
-    if offers(capability) then list[#list + 1] = name end
-  end
-  return list
-end
-
-faults.add_plain("drivers")
-faults.kinds.membership = operator.change_members
-
--- A server may delay or refuse a shutdown, so SIGKILL follows SIGTERM, as under a service manager.
----@param m faultline.member
----@param length number
----@param meanwhile? function called once the member is down
-local function shut_down(m, length, meanwhile)
-  local deadline = now() + 10*s
-  m:stop()
-  operator.spawn(function()
-    while m.alive and now() < deadline do sleep(50*ms) end
-    if m.alive then m:crash() end
-    if meanwhile then meanwhile() end
-    sleep(length)
-    if not (m.alive or faults.retired[m.name]) then m:restart() end
-  end)
-end
-
-function faults.kinds.stop(_, m, length) shut_down(m, length) end
-
--- Only durable data can rot, so the victim's machine first writes back all that it has.
----@param swarm swarm.state
----@param m faultline.member?
----@param length number
-function faults.kinds.bit_flip(swarm, m, length)
-  if #swarm.c < 3 or not m then return end
-  local file = random(4) > 1 and swarm.c:data_files() or nil -- Damage elsewhere mostly keeps it from starting.
-  operator.spawn(function()
-    sleep(length) -- Clients have written something by then.
-    local victim = faults.damage_victim(swarm.c, "bit_flip", m)
-    if not (victim and victim.alive) or victim.paused then return end
-    shut_down(victim, length, function()
-      if faults.damage_victim(swarm.c, "bit_flip", victim) ~= victim then return end -- Another flip came first.
-      victim:disk { flush = true }
-      pcall(victim.disk, victim, { rot = 1, file = file }) -- No such file may exist yet.
-    end)
-  end)
+function workloads.leases(client)
+  leases.step(client)
+  sleep(random() * 1*s)
 end
 
 local POINTS = {
@@ -128,9 +79,10 @@ if offers("leader") or default_members() == 1 then table.insert(POINTS, { "role:
 local HOLD_COUNT = 3 -- Each start brings new holds, and thousands would overflow the run's record of faults.
 local CHAIN_POINTS = { "before:sync", "after:append", "after:write" }
 local RARE_POINTS = { "before:rename", "after:rename", "after:remove", "after:syscall ftruncate" }
-local WORKLOADS = offered(offers("registers") and { "registers", "inserts" } or {}, {
-  swaps = "cas", leases = "leases", transactions = "transactions", logs = "logs", sets = "sets", queues = "queues",
-})
+local WORKLOADS = offers("registers") and { "registers", "inserts" } or {}
+for _, name in ipairs { "leases", "logs", "queues", "sets", "swaps", "transactions" } do
+  if offers(name == "swaps" and "cas" or name) then table.insert(WORKLOADS, name) end
+end
 for name, start in pairs(general) do workloads[name] = start end
 local are_workloads_named = declare_param("workloads", { values = choices.keys(workloads), list = true })
 
@@ -140,18 +92,15 @@ local step_count = 0
 ---@param name string
 ---@param m faultline.member
 local function start_client(swarm, name, m)
-  local step = workloads[name]
   local client = swarm.c:client { endpoints = m, timeout = 3*s, reconnect = 1*s }
   table.insert(swarm.clients, client)
   swarm.clients_of[m.name] = swarm.clients_of[m.name] or {}
   table.insert(swarm.clients_of[m.name], client)
-  operator.spawn(function()
-    while not swarm.is_over do
-      step_count = step_count + 1
-      step(client, unique_value(), step_count)
-      -- At this rate, requests of different clients overlap only if they share a beat.
-      sleep(choose { 1*ms, random() * E, E - now() % E + random() * ms })
-    end
+  -- At this rate, requests of different clients overlap only if they share a beat.
+  local function draw_gap() return choose { 1*ms, random() * E, E - now() % E + random() * ms } end
+  kit.spawn(swarm.work, swarm, draw_gap, function()
+    step_count = step_count + 1
+    workloads[name](client, unique_value(), step_count)
   end)
 end
 
@@ -183,10 +132,7 @@ local is_varied = dimensions.declare()
 local is_tuned = sequences.declare() or are_pinned or is_varied
   or choices.first_given { "ending", "duration", "triggered", "chains" }
 declare_param("ending", { values = { "none", "restart", "idle_restart", "restore", "force_new_cluster" } })
-choices.first_given { "lasting_holds", "compactions", "tour" }
-local are_lease_rounds_named = declare_param("lease_rounds", {}) == "true"
-local are_handovers_named = declare_param("handovers", {}) == "true"
-local are_turns_declined = declare_param("turns", {}) == "false"
+choices.first_given { "lasting_holds", "compactions" }
 audits.declare()
 local may_hand_over = not (recoveries.declare() or is_tuned or are_workloads_named) -- They have their own writes.
 
@@ -205,9 +151,7 @@ local function draw_sequences(swarm, slot, has_turns)
   if #swarm.c == 1 then return {} end
   local all = choices.keys(sequences.all)
   if are_pinned or not offers("crash") then all = sequences.restrict(swarm, are_pinned and swarm.world.kinds or nil) end
-  for place = has_turns and #all or 0, 1, -1 do
-    if not setup.has(BESIDE_TURNS, all[place]) then table.remove(all, place) end
-  end
+  if has_turns then all = kit.filter(all, function(name) return kit.has(BESIDE_TURNS, name) end) end
   for _, name in ipairs(all) do reached(sequences.all[name].state, false) end
 
   local first = (slot - 1) % recoveries.SLOT_COUNT + 1
@@ -224,22 +168,21 @@ end
 local function run_random_faults(swarm, has_few)
   local c, world = swarm.c, swarm.world
   local can_chain = #c > 1 and not (are_pinned or offers("native"))
-  if param("chains", can_chain and random(3) == 1) then spawn(chains.run, swarm, CHAIN_POINTS) end
+  if param("chains", can_chain and random(3) == 1) then spawn(triggered.run_chains, swarm, CHAIN_POINTS) end
   if world.triggered and #world.kinds > 0 and not offers("native") then
-    rare_points.arm(swarm, RARE_POINTS, faults.tolerated(c, { "crash", "power_off", "stop" }))
+    triggered.arm_rare(swarm, RARE_POINTS, kit.tolerated(c, { "crash", "power_off", "stop" }))
   end
-  if is_short then return faults.run(swarm, E, SHORT_DURATION) end
-  faults.run(swarm, E, has_few and 7 or nil)
+  swarm:run(E, is_short and SHORT_DURATION or has_few and 7 or nil)
 end
 
 ---@param swarm swarm.state
 ---@param steps? string default: the seed's share
 ---@return boolean may_go_on
 local function audit(swarm, steps)
-  operator.await_tasks()
+  kit.await_tasks()
   local c, count = swarm.c, #swarm.c
   local may_go_on = audits.run(c, steps or audits.draw(are_pinned))
-  for id = count + 1, #c do faults.retired[c[id].name] = true end -- The audit has added and removed it.
+  for id = count + 1, #c do kit.retired[c[id].name] = true end -- The audit has added and removed it.
   return may_go_on
 end
 
@@ -280,31 +223,18 @@ local world = {
 ---@param c faultline.cluster
 ---@return string[]
 local function list_faults(c)
-  local kinds = shared.with { "bit_flip", "sick_host" }
-  for _, kind in ipairs(disk_errors.tolerated(c)) do table.insert(kinds, kind) end
-  for _, kind in ipairs(cluster_description() and {} or degradations.KINDS) do table.insert(kinds, kind) end
+  local kinds = kit.join(faults.OF_SERVERS, { "bit_flip", "sick_host", table.unpack(disk_errors.tolerated(c)) })
+  if not cluster_description() then kinds = kit.join(kinds, { "bad_link", "mtu", "disk_slow", "disk_bandwidth" }) end
   if offers("compact") then table.insert(kinds, "compact") end
-  return faults.tolerated(c, kinds)
+  return kit.tolerated(c, kinds)
 end
 
 ---@param swarm swarm.state
 local function run_tour(swarm)
-  local kinds = list_faults(swarm.c)
-  table.insert(kinds, "lock_hold") -- Other seeds have lasting holds instead.
-  kinds = faults.tolerated(swarm.c, kinds)
-
+  local kinds = kit.tolerated(swarm.c, kit.join(list_faults(swarm.c), { "lock_hold" })) -- Others have lasting holds.
   start_workloads(swarm, WORKLOADS)
   tour.run(swarm, kinds)
   if audit(swarm, audits.ALL) then tour.fail_disks(swarm, kinds) end
-end
-
--- One seed in eight has the tour, and one in 32 the procedures, so that the first ten seeds have tried everything.
----@return "tour"|"procedures"|"none"
-local function draw_cover()
-  local covers = {}
-  for turn = 1, 32 do covers[turn] = turn % 8 == 3 and "tour" or "none" end
-  if offers("crash") then covers[8] = "procedures" end
-  return choose_in_turn(covers)
 end
 
 -- Other seeds draw one of these recoveries. A bootstrap or restore needs the founders, so the membership changes later.
@@ -312,12 +242,43 @@ local PROCEDURES = { "start", "shutdown", "change of leader", "bootstrap", "rest
 
 ---@param swarm swarm.state
 local function run_procedures(swarm)
-  for _, name in ipairs(PROCEDURES) do
-    if not swarm.is_stuck and recoveries.all[name].applies(swarm.c) then recoveries.run(swarm, name, 1) end
-  end
+  recoveries.run_each(swarm, PROCEDURES, 1)
   if offers("force") and not swarm.is_stuck then operator.recover(swarm, "force_new_cluster") end
-  swarm.is_over = true
 end
+
+---@param swarm swarm.state
+local function run_turns(swarm)
+  turns.run(swarm, is_short and 4 or 8)
+  repeated_election.run(swarm)
+end
+
+-- A case has this place among so many of the seeds that the cases before it have left.
+---@type fun(place: integer, count: integer): fun(): boolean
+local function at_place(place, count)
+  local places = kit.pad({}, count, false)
+  places[place] = true
+  return function() return choose_in_turn(places) end
+end
+
+-- With the tour and the procedures, the first ten seeds have tried everything.
+---@type swarm.case[]
+local CASES = {
+  { name = "tour", turn = at_place(3, 8), run = run_tour },
+  { applies = function() return offers("crash") end, turn = at_place(7, 28), run = run_procedures },
+  { name = "lease_rounds", applies = leases.apply, turn = at_place(3, 4), run = lease_rounds.run },
+  {
+    name = "turns", applies = turns.apply, dimensions = turns.DIMENSIONS, has_leases = true, audit = "catch_up,serve",
+    turn = function() return choose_in_turn(members == 5 and { true, true, true, false } or { true, false }) end,
+    run = run_turns,
+  },
+  recoveries.GROUPS,
+  {
+    name = "handovers", applies = handovers.apply, dimensions = handovers.DIMENSIONS, has_leases = true,
+    turn = function() return choose_evenly("handovers", { true, false, false }) end,
+    run = function(swarm) handovers.run(swarm, is_short and 2 or 6) end,
+  },
+}
+cases.declare(CASES)
 
 ---@param c faultline.cluster
 local function run_after_boot(c)
@@ -329,47 +290,15 @@ local function run_after_boot(c)
     compact = not offers("compact") and "needs the driver's compact" or nil,
   }, requested)
   world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
-  local swarm = faults.begin(c, world, {})
-  local is_other_named = are_handovers_named or declare_param("turns", {}) == "true"
+  local swarm = faults.begin(c, world)
+  swarm.may_vary = not (is_short or has_activity or is_tuned)
   compaction_requests.accompany(not are_pinned, function() return c:members() end)
-
-  local is_open = may_hand_over and not (is_other_named or are_lease_rounds_named)
-  local cover = is_open and draw_cover() or "none"
-  if param("tour", cover == "tour") then return run_tour(swarm) end
-  if cover == "procedures" then return run_procedures(swarm) end
-
-  local may_test_leases = offers("leases") and may_hand_over and not is_other_named
-  local has_lease_turn = may_test_leases and choose_in_turn { false, false, true, false }
-  local has_parameter = lease_rounds.apply() or are_lease_rounds_named
-  if has_parameter and choices.takes_case("lease_rounds", has_lease_turn, lease_rounds.apply()) then
-    return lease_rounds.run(swarm)
-  end
-
-  local may_take_turns = may_hand_over and not (are_handovers_named or are_turns_declined) and turns.apply(c)
-  local shares = members == 5 and { true, true, true, false } or { true, false }
-  if choices.takes_case("turns", may_take_turns and choose_in_turn(shares), turns.apply(c)) then
-    local release_leases = leases.accompany(c)
-    turns.run(swarm, is_short and 4 or 8)
-    repeated_election.run(swarm)
-    release_leases()
-    return audits.run(c, "catch_up,serve")
-  end
-
-  local group = may_hand_over and not are_handovers_named and recoveries.draw_group(c)
-  if group then
-    recoveries.run_group(swarm, group)
+  if cases.run(swarm, CASES, may_hand_over) then
     swarm.is_over = true
     return
   end
 
   local slot = choose_evenly("turn", SLOTS)
-  local has_handover_turn = choose_evenly("handovers", { may_hand_over, false, false })
-  if choices.takes_case("handovers", has_handover_turn, handovers.apply(c)) then
-    local release_leases = leases.accompany(c)
-    handovers.run(swarm, is_short and 2 or 6)
-    return release_leases()
-  end
-
   local recovery = recoveries.draw(c, not is_tuned and slot or nil)
   if param("lasting_holds", not are_pinned and random(4) == 1) then interleavings.hold_throughout(c, HOLD_COUNT) end
   local is_idle = recovery and recoveries.all[recovery].is_new_cluster
@@ -383,11 +312,12 @@ local function run_after_boot(c)
     return
   end
 
-  local chosen = sequences.choose(c, draw_sequences(swarm, slot, may_take_turns), not (is_short or is_tuned))
+  local has_turns = may_hand_over and declare_param("turns", {}) ~= "false" and turns.apply(c)
+  local chosen = choices.list("sequence", draw_sequences(swarm, slot, has_turns))
   local has_only_sequence = is_short and #chosen > 0 and not is_tuned
   local ending = operator.draw_ending(c, are_pinned or has_only_sequence)
   for _, name in ipairs(chosen) do
-    if not operator.recovers(c) then
+    if not audits.recovers(c) then
       swarm.is_over = true
       return
     end

@@ -7,6 +7,7 @@ if not (offers("processes") and offers("revisions")) or offers("native") or depl
 local audit = require "etcd.audit"
 local choices = require "choices"
 local configurations = require "etcd.configurations"
+local dimensions = require "dimensions"
 local faults = require "faults"
 local features = require "etcd.features"
 local operations = require "etcd.episodes.operations"
@@ -16,6 +17,7 @@ local state_audit = require "etcd.state_audit"
 
 if parameters.exclude_episodes() then return end
 
+dimensions.declare()
 local meanwhile, interruption = parameters.read()
 local is_pinned = declare_param("operation", {}) ~= nil
 local given_members = tonumber(declare_param("members", {}))
@@ -79,15 +81,18 @@ scenario "swarm: episodes" {
   run = function(c)
     configurations.follow(c)
     c:await_healthy()
-    local swarm = faults.begin(c, world, {})
-    local series = Series.rehearse(swarm, { operation = operation, meanwhile = meanwhile, interruption = interruption })
+    local swarm = faults.begin(c, world)
+    local choice = { operation = operation, meanwhile = meanwhile, interruption = interruption, has_dimensions = true }
+    local series = Series.rehearse(swarm, choice)
     if not series and not is_pinned then -- The user's options rule out the drawn operation.
-      series = Series.rehearse(swarm, { operation = "write", meanwhile = meanwhile, interruption = interruption })
+      choice.operation = "write"
+      series = Series.rehearse(swarm, choice)
     end
     c:end_boot()
 
     if is_pinned then param_used("operation", operation, series ~= nil) end
     if not series then return record("skipped_episodes", 1) end
+    swarm.may_vary = not is_pinned and choose_evenly("dimensions", { true, false, false, false })
     series:run(param("episodes", series:usual_count()))
 
     state_audit.run(swarm)

@@ -2,28 +2,22 @@
 -- breaks it for a while (faults.lua), lets it rest, and asks for a leader and an
 -- answer before it breaks it again. In the end all must have converged.
 
-local worlds = require "world"
 local audits = require "audits"
 local clients = require "clients"
 local faults = require "faults"
-local sequences = require "sequences.runner"
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 local profiles = require "profiles.select"
+local sequences = require "sequences.runner"
+local worlds = require "world"
 
 audits.declare()
-sequences.declare()
-profiles.declare()
 local world = worlds.draw()
 local profile = profiles.choose(world)
 
 -- A majority of whole disks is left, whatever happens to the others, learners among them.
 local function doomed(c)
-  local members = {}
-  for i = 1, world.cluster.members do members[i] = c[i] end
-  shuffle(members)
-  local spare = c:spare(world.cluster.members)
-  local list = {}
-  for i = 1, random(0, spare) do list[i] = members[i] end
+  local voters = shuffle { table.unpack(c:members(), 1, world.cluster.members) }
+  local list = { table.unpack(voters, 1, random(0, c:spare(#voters))) }
   for i = 1, world.cluster.learners do
     if random(2) == 1 then list[#list + 1] = c[world.cluster.members + i] end
   end
@@ -31,15 +25,15 @@ local function doomed(c)
 end
 
 -- Whole again: a majority has a leader, and somebody is answered.
-local function rest(swarm, cli)
+local function rest(swarm)
   for _ = 1, 3 do -- Who is about to leave gracefully is only gone a little later.
-    faults.heal(swarm)
-    sleep(world.cluster.election)
+    swarm:heal()
+    sleep(E)
   end
-  audits.await_write(swarm, cli) -- Who was struck in the middle of its bootstrap asks its peers first, a second each.
+  audits.await_write(swarm) -- Who was struck in the middle of its bootstrap asks its peers first, a second each.
   if swarm.is_stuck then return end
-  if world.sequences and random(2) == 1 then sequences.run_one(swarm, cli) end
-  if world.quiet_periods and random(2) == 1 then faults.rest(swarm) else sleep(random(0.1, 2.0)) end
+  if world.sequences and random(2) == 1 then sequences.run_one(swarm) end
+  if world.quiet_periods and random(2) == 1 then swarm:rest() else sleep(random(0.1, 2.0)) end
 end
 
 -- A campaign in which one of these had no part has not tried what it says.
@@ -47,14 +41,14 @@ local armed = { "crash", "power off", "pause", "cut" }
 local checkers = { "store", "history", "durability", "watch", "progress", "expect" }
 if offers("etcd") then table.insert(checkers, 4, "lease") end -- Other cores need not report a leader to serve leases.
 if offers("model") then -- Other targets need not have these faults, or expose what these checkers observe.
-  for _, name in ipairs {
+  armed = kit.join(armed, {
     "stop", "timer stall", "disk stall", "disk fault", "bit rot", "slow processor", "clock", "wipe", "loss",
     "duplicate", "reorder", "corrupt", "cut off", "queue full",
-  } do armed[#armed + 1] = name end
-  for _, name in ipairs {
+  })
+  checkers = kit.join(checkers, {
     "election", "vote", "persisted", "append-only", "log-matching", "completeness", "state-machine", "monotone",
     "commit", "lock", "bootstrap",
-  } do checkers[#checkers + 1] = name end
+  })
 end
 local checks = profile.checks
 if not offers("etcd") then checks = { ["catch-up"] = false } end -- Its bound assumes batching and pipelining.
@@ -64,9 +58,7 @@ if offers("model") and param("client_side", choose_evenly("client_side", { true,
   checks = { client = true }
   for name, is_on in pairs(own) do checks[name] = is_on end
 end
-for _, name in ipairs(checkers) do
-  if checker_runs(name) then armed[#armed + 1] = name end
-end
+armed = kit.join(armed, kit.filter(checkers, checker_runs))
 
 scenario "swarm: everything at once, within what is promised" {
   tags = { "swarm" }, seeds = 1000, limit = profile.limit or 10*min,
@@ -80,22 +72,21 @@ scenario "swarm: everything at once, within what is promised" {
     if not offers("etcd") then audits.announce(c) end
     if profile.run then return profile.run(c, world) end
     local swarm = faults.begin(c, world, doomed(c))
-    local prober = faults.prober(swarm)
+    swarm.prober = c:client { timeout = world.answers.each }
     clients.employ(swarm)
     for _ = 1, world.rounds do
-      faults.loop(swarm, now() + random(3.0, 15.0), 2 * world.pace)
-      rest(swarm, prober)
+      swarm:strike_for(random(3.0, 15.0), 2 * world.pace)
+      rest(swarm)
       if swarm.is_stuck then break end
     end
-    swarm.is_over = true
-    faults.heal(swarm) -- An operator may have struck during the last quiet window.
+    swarm:finish() -- An operator may have struck during the last quiet window.
     if not world.has_pinned_faults and (offers("etcd") or c:leader()) then
       sometimes("a leader is elected during the faults", c:leader() and c:leader().term > 3)
     end
     -- The built-in core's checkers of liveness watch every member throughout the run.
     if not (offers("etcd") or swarm.is_stuck) then
       swarm.load:stop()
-      setup.clean_network(swarm)
+      swarm:clean_network()
       audits.run(c, audits.draw(true))
     end
   end,

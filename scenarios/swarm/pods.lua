@@ -9,19 +9,13 @@
 local audits = require "audits"
 local choices = require "choices"
 local faults = require "faults"
-local sides = require "sides"
+local kit = require "toolkit"
+local services = require "faults.services"
 
-local kinds = faults.kinds
 local LONGEST_OUTAGE, LONGEST_BOOTSTRAP_FAULT = 900*s, 15*s
-local HOOK_TIME = 60*ms -- About what a hook needs to reach the cluster.
 local SETTLING_TIME = 6*s -- etcd refuses a hook's change of membership until its peers have been connected for 5 s.
 
----@class swarm.deployment what deployment.lua lends
----@field as_task fun(fault: fun(c: faultline.cluster, m: faultline.member?): function?): function
----@field await_service fun(c: faultline.cluster)
----@field insert fun(c: faultline.cluster, prefix: string, duration: number): integer
----@field outage fun(project: faultline.project, method: string): fun(): function
----@field run_random_faults function
+---@alias swarm.deployment table<string, function> the functions that deployment.lua lends
 
 ---@param m faultline.member
 local function restart(m)
@@ -31,39 +25,6 @@ end
 ---@param c faultline.cluster
 ---@param m faultline.member
 local function take_down(c, m) c:inject(c:tolerates("power_off") and "power_off" or "crash", { on = m }) end
-
----A hook that is interrupted leaves its work half done, so most deletions meet a second fault.
----@param c faultline.cluster
----@param m faultline.member
----@return function? undo
-local function delete(c, m)
-  local second, delay = choose { "none", "isolate", "isolate", "node_loss" }, random() * HOOK_TIME
-  m:delete()
-  if second == "none" or (second == "isolate" and #c == 1) then return nil end
-  sleep(delay)
-  local fault = c:tolerates(second, { on = m }) and c:inject(second, { on = m })
-  if fault then return fault.undo end
-end
-
----@param c faultline.cluster
-local function delete_all(c)
-  for _, m in ipairs(shuffle(c:members())) do m:delete() end
-end
-
----@param shared swarm.deployment
-local function add_kinds(shared)
-  kinds.delete = shared.as_task(function(c, m) return m and delete(c, m) end)
-  function kinds.volume_loss(swarm)
-    local victim = faults.damage_victim(swarm.c, "volume_loss", choose(swarm.c:members()))
-    if victim then victim:volume_loss() end
-  end
-  function kinds.rollout(swarm) swarm.c:rollout() end
-  function kinds.evict(swarm) swarm.c:evict(shuffle(swarm.c:members())) end
-  function kinds.redeploy(swarm) delete_all(swarm.c) end
-  kinds.recreate = nil -- Every restart does that.
-  faults.add_plain("pods")
-  choices.declare_faults(kinds)
-end
 
 ---@param c faultline.cluster
 ---@param kind string
@@ -96,7 +57,7 @@ local function lose_quorum(project, kind)
   end
   local isolation = kind == "partition" and c:inject("isolate", { on = members[1] })
   if kind == "majority" then
-    local enough_to_lose_quorum = #sides.minority(c, members) + 1
+    local enough_to_lose_quorum = #kit.minority(c, members) + 1
     for i = 1, enough_to_lose_quorum do take_down(c, members[i]) end
   end
   sleep(math.min(length, LONGEST_OUTAGE))
@@ -124,17 +85,12 @@ local KIND_OF = { late = "crash", majority = "crash", partition = "isolate" }
 
 ---@param project faultline.project
 ---@param product swarm.product
+---@param shared swarm.deployment
 ---@return table plan
-local function draw_plan(project, product)
-  local c, by_name = project.c, { requested = true }
-  local requested = choices.requested_faults(kinds) or {}
-  local chosen, is_drawn = {}, false
-  if project.faults ~= "none" then
-    local usual = { "blackout", c:tolerates("node_loss") and "node_loss" or "crash", table.unpack(product.faults) }
-    chosen, is_drawn = choices.subset("faults", faults.tolerated(c, usual), 7, kinds)
-  end
-  if is_drawn then table.move({ "delete", "delete" }, 1, 2, #chosen + 1, chosen) end
-  table.move(requested, 1, #requested, #chosen + 1, chosen)
+local function draw_plan(project, product, shared)
+  local c = project.c
+  local usual = { "blackout", c:tolerates("node_loss") and "node_loss" or "crash", table.unpack(product.faults) }
+  local kinds, requested, is_drawn = shared.draw_faults(project, usual, { "delete", "delete" })
   local function is_allowed(choice, options)
     local kind = KIND_OF[choice] or choice
     local needs_peer = choice == "late" or choice == "majority" or kind == "isolate"
@@ -142,7 +98,7 @@ local function draw_plan(project, product)
   end
   local has_fault = choose_evenly("bootstrap fault", { true, false, false })
   return {
-    kinds = faults.tolerated(c, chosen, by_name), requested = faults.tolerated(c, requested, by_name),
+    kinds = kinds, requested = requested,
     bootstrap = draw("bootstrap", { table.unpack(PHASES.bootstrap, 2) }, function(choice)
       return has_fault and is_allowed(choice, { bootstrap = choice ~= "late" })
     end),
@@ -153,11 +109,10 @@ local function draw_plan(project, product)
 end
 
 ---@param product swarm.product
----@param shared swarm.deployment
 ---@param scenario table that for a Compose file
+---@param shared swarm.deployment
 ---@return table scenario
-return function(product, shared, scenario)
-  add_kinds(shared)
+return function(product, scenario, shared)
   for name, values in pairs(PHASES) do
     if name ~= "ending" then declare_param(name, { values = values }) end
   end
@@ -165,7 +120,7 @@ return function(product, shared, scenario)
   function scenario.run(c)
     local _, project = c:compose()
     audits.announce(c)
-    local plan = draw_plan(project, product)
+    local plan = draw_plan(project, product, shared)
     local function await_recovery()
       project.await_recovery(now(), 0)
       shared.await_service(c)
@@ -179,7 +134,7 @@ return function(product, shared, scenario)
       if pod.hooks.pre_stop then sleep(math.max(pod.started_at + SETTLING_TIME - now(), 0)) end
     end
     if plan.operation ~= "none" then
-      kinds[plan.operation] { c = c }
+      faults.kinds[plan.operation].act { c = c }
       await_recovery()
     end
     if plan.outage ~= "none" then
@@ -188,20 +143,13 @@ return function(product, shared, scenario)
     end
 
     local swarm = shared.run_random_faults(project, product, scenario.network, plan.kinds, plan.requested)
-    sleep(2 * HOOK_TIME) -- A deletion may still get its second fault.
-    faults.heal(swarm)
+    sleep(2 * services.HOOK_TIME) -- A deletion may still get its second fault.
+    swarm:heal()
     for _, m in ipairs(c:members()) do restart(m) end
     await_recovery()
     audits.run(c, audits.draw(true))
 
-    if plan.ending ~= "none" then shared.insert(c, "faultline/last/", 300*ms) end
-    if plan.ending == "redeploy" then
-      delete_all(c)
-    elseif plan.ending == "blackout" then
-      local undo = shared.outage(project, "power_off")()
-      sleep(random() * s)
-      undo()
-    end
+    if plan.ending ~= "none" then shared.end_with_outage(project, plan.ending) end
     await_recovery()
     swarm.has_recovered = true
   end

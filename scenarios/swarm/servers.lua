@@ -13,6 +13,7 @@ local api = require "etcd.api"
 local audit = require "etcd.audit"
 local audits = require "audits"
 local bootstrap = require "programs.bootstrap"
+local cases = require "cases"
 local choices = require "choices"
 local configurations = require "etcd.configurations"
 local dimensions = require "dimensions"
@@ -21,18 +22,16 @@ local faults = require "faults"
 local features = require "etcd.features"
 local first_pass = require "etcd.first_pass"
 local handovers = require "programs.handovers"
+local kit = require "toolkit"
 local parameters = require "etcd.episodes.parameters"
 local passage = require "paths.passage"
 local path_seeds = require "etcd.path_seeds"
-local rare_points = require "programs.rare_points"
 local schedule = require "etcd.schedule"
 local sequences = require "programs.sequences"
-local setup = require "sequences.setup"
-local shared = require "programs.faults"
 local state_audit = require "etcd.state_audit"
+local triggered = require "faults.triggered"
 local turns = require "programs.turns"
 local workloads = require "etcd.workloads"
-require "etcd.faults"
 
 -- Through small socket buffers, the data of --cluster would take longer than any deadline here.
 local has_data = (cluster_description() or {}).data
@@ -80,7 +79,7 @@ local has_activity = choices.first_given {
 
 -- The first pass needs clusters of its own, and idle minutes that only a simulation makes cheap.
 local are_paths_named = passage.declare() or choices.first_given { "condition", "timer" }
-if dimensions.declare() and not declare_param("sequence", {}) then are_paths_named = true end
+if dimensions.declare() and not choices.first_given { "sequence", "turns", "handovers" } then are_paths_named = true end
 local has_own_boots = choices.first_given { "length", "members", "learners", "discovery", "seeds_per_boot" }
   or offers("native") or cluster_description()
 local has_first_pass = not (are_paths_named or has_activity or has_own_boots)
@@ -136,10 +135,10 @@ world.network.latency[1] = math.min(world.network.latency[1], world.network.late
 local needs = features.enable(world, is_short, planned.features)
 if has_paths then path_seeds.configure(world.cluster) end
 
-local FAULTS = shared.with {
+local FAULTS = kit.join(faults.OF_SERVERS, {
   "sick_host", "move_leader", "compact", "defrag", "snapshot", "disk_full", "disk_error", "dns", "update_member",
   "lock_hold",
-}
+})
 local WORKLOADS = {
   "kubernetes", "registers", "readers", "sessions", "requests", "keepalive", "watches", "rewatches", "compaction",
   "monitoring", "rewrites", "lookups", "proxy",
@@ -161,9 +160,19 @@ local is_tuned = are_pinned or upgrade ~= ""
 declare_param("workloads", { values = choices.keys(workloads), list = true })
 declare_param("ending", { values = choices.keys(endings.all, "none") })
 declare_param("administration", { values = { "none", "before", "after" } })
-local are_handovers_named = declare_param("handovers", {}) == "true"
-local are_turns_named = declare_param("turns", {}) == "true"
 audits.declare()
+
+-- Of the seeds without sequences, a third has each of these.
+---@type fun(name: string, module: table, round_count: integer): swarm.case
+local function case_of(name, module, round_count)
+  return {
+    name = name, applies = module.apply, dimensions = module.DIMENSIONS,
+    turn = function() return choose_evenly("handovers", { "handovers", "turns", "random faults" }) == name end,
+    run = function(swarm) module.run(swarm, is_short and 1 or round_count) end,
+  }
+end
+local CASES = { case_of("turns", turns, 3), case_of("handovers", handovers, 2) }
+local is_case_named = cases.declare(CASES)
 
 -- Few boots have these, because each costs another process.
 local has_extra = choose_evenly("start", { true, false, false, false, false, false })
@@ -188,17 +197,14 @@ end
 ---@return string[] workloads
 local function draw_activities(c)
   local drawn
-  world.kinds, drawn = choices.subset("faults", faults.tolerated(c, FAULTS), 7, faults.kinds, requested)
+  world.kinds, drawn = choices.subset("faults", kit.tolerated(c, FAULTS), 7, faults.kinds, requested)
   world.has_pinned_faults = not drawn
-  local members = param("members", 0)
-  choices.check_faults(members, {
+  choices.check_faults(param("members", 0), {
     certificate = not (param("features", "tls"):find "tls") and "needs the feature tls" or nil,
   }, requested)
-  if not requested then table.move(needs.faults, 1, #needs.faults, #world.kinds + 1, world.kinds) end
+  if not requested then world.kinds = kit.join(world.kinds, needs.faults) end
   world.triggered = choices.evenly("triggered", { false, #world.kinds > 0 })
-  local chosen = choices.subset("workloads", WORKLOADS, 4, workloads)
-  table.move(needs.workloads, 1, #needs.workloads, #chosen + 1, chosen)
-  return chosen
+  return kit.join(choices.subset("workloads", WORKLOADS, 4, workloads), needs.workloads)
 end
 
 -- Versions store the membership differently, so an upgrade often follows a change.
@@ -227,7 +233,7 @@ local function go_back(swarm)
   expect(result.status == 0, result.stderr)
   sleep(9*s)
   roll(c, "etcd")
-  faults.await_answer(swarm, faults.prober(swarm))
+  swarm:await_answer()
 end
 
 ---@param swarm swarm.state
@@ -249,15 +255,15 @@ local function run_random_faults(swarm)
     swarm.clients[i] = c:client { timeout = 3*s, reconnect = 1*s }
     spawn(workloads[name], swarm, swarm.clients[i])
   end
-  if world.triggered then rare_points.arm(swarm, RARE_POINTS, MAINTENANCE) end
+  if world.triggered then triggered.arm_rare(swarm, RARE_POINTS, MAINTENANCE) end
   swarm.is_drill = has_chains and not param("timed_faults", true)
-  faults.run(swarm, 1*s, is_short and SHORT_DURATION or nil)
+  swarm:run(1*s, is_short and SHORT_DURATION or nil)
   aliases.await_operations(swarm)
-  faults.await_answer(swarm, faults.prober(swarm))
+  swarm:await_answer()
   if downgrade then go_back(swarm) end
   if administers == "after" then administration.run(swarm) end
   state_audit.run(swarm)
-  return not setup.has(chosen, "sessions")
+  return not kit.has(chosen, "sessions")
 end
 
 ---@param swarm swarm.state
@@ -286,7 +292,7 @@ end
 ---@param seed swarm.planned_seed
 local function run_planned(swarm, seed)
   for name in (seed.features or ""):gmatch "[^,]+" do features.work(swarm.c, name) end
-  schedule.run(swarm, sequences.choose(swarm.c, { seed.sequence }, not is_plain), not is_plain)
+  schedule.run(swarm, choices.list("sequence", { seed.sequence }), not is_plain)
   audits.run(swarm.c, audits.draw(true))
   run_ending(swarm, param("ending", planned_ending(seed)))
 end
@@ -297,23 +303,16 @@ local function run_random(swarm)
   local ending = not requested and choose_evenly("has an ending", { true, false, false }) and choose(ENDINGS) or "none"
   if is_tuned and BUG_OF_ENDING[ending] then ending = "none" end -- It has faults of its own.
   -- A prepared feature is about to reach its moment, and makes restarts expensive.
-  local wants_sequences = not (is_tuned or are_turns_named) and #needs.preparations == 0
+  local wants_sequences = not (is_tuned or is_case_named) and #needs.preparations == 0
   local drawn = wants_sequences and schedule.draw(swarm, needs.sequences, is_short, has_first_pass)
-  local scripted = sequences.choose(c, drawn or {}, wants_sequences and not (is_short or are_sequences_named))
+  local scripted = choices.list("sequence", drawn or {})
   if is_short and #scripted > 0 then ending = "none" end
   ending = param("ending", ending)
   schedule.run(swarm, scripted, wants_sequences and not is_short)
 
-  local may_revoke = false
   local is_free = not (is_tuned or are_sequences_named) and #scripted == 0 and #needs.workloads == 0
-  local activity = is_free and choose_evenly("handovers", { "handovers", "turns", "random faults" })
-  if choices.takes_case("turns", activity == "turns" and not are_handovers_named, turns.apply(c)) then
-    turns.run(swarm, is_short and 1 or 3)
-  elseif choices.takes_case("handovers", activity == "handovers", handovers.apply(c)) then
-    handovers.run(swarm, is_short and 1 or 2)
-  elseif is_tuned or #scripted == 0 then
-    may_revoke = run_random_faults(swarm) and not is_tuned
-  end
+  local has_random_faults = not cases.run(swarm, CASES, is_free) and (is_tuned or #scripted == 0)
+  local may_revoke = has_random_faults and run_random_faults(swarm) and not is_tuned
 
   audits.run(c, audits.draw(is_short or are_pinned or upgrade ~= "" or swarm.operators > 0))
   run_ending(swarm, ending)
@@ -343,11 +342,11 @@ scenario "swarm: server processes" {
     if has_first_pass then announce() end
     configurations.follow(c)
     start(c)
-    if has_first_pass then count_size(#setup.voters(c), true) end
+    if has_first_pass then count_size(#kit.voters(c), true) end
     if are_sequences_named or not is_tuned then sleep(5*s) end -- Until then, etcd refuses to change its membership.
 
     if has_paths then
-      local on = path_seeds.boot(faults.begin(c, world, {}), is_plain)
+      local on = path_seeds.boot(faults.begin(c, world), is_plain)
       c:end_boot()
       local seed = is_planned and first_pass.draw_seed(boot) or { path = "any" }
       local paths = is_plain and seed.path or seed.path .. ",any"
@@ -356,9 +355,10 @@ scenario "swarm: server processes" {
 
     for _, prepare in ipairs(needs.preparations) do prepare(c) end
     c:end_boot()
-    local swarm = faults.begin(c, world, {})
+    local swarm = faults.begin(c, world)
     world.has_stable_leader = world.cluster.pre_vote and not api.has_flag(c, "pre-vote=false")
       and not api.is_overridden(c, "election-timeout")
+    swarm.may_vary = is_planned and not is_plain or not (is_short or has_activity)
     if is_planned then return run_planned(swarm, first_pass.draw_seed(boot)) end
     run_random(swarm)
   end,

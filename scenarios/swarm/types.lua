@@ -39,18 +39,20 @@
 ---@field is_stuck? boolean the cluster has not recovered, so the script ends
 ---@field is_over? boolean workloads must stop
 ---@field quorums? swarm.quorums
----@field kinds? swarm.path_state what a driver's recoveries must keep
+---@field loop fuzz.loop takes the rows of faults/kinds.lua
+---@field prober? faultline.client asks whether a core has recovered
+---@field waiting function[] the requests of an operator that wait for the next leader
+---@field newcomers integer members that faults have added
+---@field path_state? swarm.path_state what a driver's recoveries must keep
 ---@field project? faultline.project if the members are services
 ---@field has_recovered? boolean the faults are over: no further write is needed, and no stopped member restarts
 ---@field adds_only_learners? boolean
 ---@field operations? episodes.state of the etcd fuzzer's workloads that repeat operations
+---@field may_vary? boolean the seed draws dimensions
 ---@field is_drill? boolean random faults are suspended
 ---@field is_ruined? boolean a permanent disk fault was injected
 ---@field is_disk_failing? boolean a disk fault of the etcd fuzzer is in force
 ---@field is_moving? boolean an address change is in progress
 ---@field is_changing? boolean a member is being replaced
-
----`m` is a random follower. Returns false if the sequence does not apply.
----@alias swarm.sequence fun(s: swarm.state, leader: faultline.member, m: faultline.member, cli: faultline.client): any
 
 return {}

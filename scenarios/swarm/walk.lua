@@ -4,15 +4,16 @@
 -- faults/episodes.lua in place of the steps, and some lose a minority for good in place of the audit.
 
 if offers("processes") then return end
-if requested_faults() and requested_faults() ~= "all" then return end -- The user's faults replace all scripted ones.
+if (requested_faults() or "all") ~= "all" then return end -- The user's faults replace all scripted ones.
 
 local audits = require "audits"
 local changes = require "faults.changes"
 local choices = require "choices"
 local dimensions = require "dimensions"
 local episodes = require "faults.episodes"
+local kit = require "toolkit"
+local loop = require "faultline.loop"
 local passage = require "paths.passage"
-local setup = require "sequences.setup"
 local stage = require "programs.stage"
 
 local HEARTBEAT, ELECTION = 400*ms, 2*s -- Heartbeats dominate the cost of an external core, so there are few.
@@ -23,12 +24,10 @@ local is_varied = dimensions.declare()
 local are_paths_named = passage.declare() or is_varied
 
 -- Each occurs as often as its weight. The other turns of a round have none.
-local EPISODES = {
+local EPISODES = kit.pad({
   "comeback", "comeback", "partial_partition", "partial_partition", "idle_restart", "interrupted_vote", "leader_churn",
-  "late_founder", "forced_restart", "recovery", "missed_changes", "missed_changes", "paths",
-}
-local TURNS = 30
-for i = #EPISODES + 1, TURNS do EPISODES[i] = "none" end
+  "late_founder", "paths", "paths", "missed_changes", "missed_changes", "paths",
+}, 30, "none")
 
 ---@return swarm.walk_episode?
 local function draw_episode()
@@ -77,15 +76,6 @@ if episode then loses_minority = episode.loses_minority end
 ---@type table<string, fun(walk: swarm.walk, m: faultline.member)> `m` is running
 local steps = {}
 
----@type fun(c: faultline.cluster): faultline.member[]
-local function running(c)
-  local list = {}
-  for _, m in ipairs(c:members { removed = true }) do
-    if m.alive then table.insert(list, m) end
-  end
-  return list
-end
-
 -- --- requests ---
 
 ---@type fun(walk: swarm.walk, m: faultline.member): faultline.client
@@ -102,7 +92,7 @@ function steps.put(walk, m)
 end
 
 function steps.get(walk)
-  for _, m in ipairs(running(walk.c)) do client_of(walk, m):async("get", "k") end
+  for _, m in ipairs(kit.running(walk.c)) do client_of(walk, m):async("get", "k") end
 end
 
 -- A read can be stale only after a write has been acknowledged.
@@ -139,7 +129,7 @@ end
 
 for _, kind in ipairs { "cut", "delay" } do
   steps[kind] = function(walk, m)
-    local peers = setup.others(walk.c:members { removed = true }, m)
+    local peers = kit.others(walk.c:members { removed = true }, m)
     if #peers == 0 then return end
     local ends = shuffle { m, random(2) == 1 and peers or choose(peers) }
     inject(walk, kind, { on = ends[1], to = ends[2] })
@@ -176,7 +166,7 @@ end
 local function depose_at_commit(walk)
   local leader = walk.c:leader()
   if not leader then return end
-  trigger(walk, "commit", choose(running(walk.c)), { "isolate", "isolate", "down" }, leader)
+  trigger(walk, "commit", choose(kit.running(walk.c)), { "isolate", "isolate", "down" }, leader)
   trigger(walk, "role:leader", nil, { "get", "put_then_get" })
 end
 
@@ -228,7 +218,7 @@ end
 if offers("transfer") then
   table.insert(AFTER_ELECTION, "transfer")
   function steps.transfer(walk, m)
-    if m.role == "leader" then m = choose(running(walk.c)) end
+    if m.role == "leader" then m = choose(kit.running(walk.c)) end
     if m.member_id then spawn(function() walk.c:move_leader(m) end) end
   end
 end
@@ -242,27 +232,20 @@ local function take_steps(walk)
     for _ = 1, choose { 0, 1, 2 } do table.insert(deck, name) end
   end
 
-  local subject
-  for _ = 1, random(10, 50) do
-    local members = running(walk.c)
-    if #members == 0 or #walk.faults >= FAULTS_MAX then
-      steps.undo(walk, subject)
-    else
+  local left, subject = random(10, 50), nil
+  loop.new { steps = steps, state = walk }:run {
+    is_over = function() return left == 0 end,
+    draw = function()
+      local members = kit.running(walk.c)
+      left = left - 1
+      if #members == 0 or #walk.faults >= FAULTS_MAX then return "undo" end
+
       local keeps_subject = subject and subject.alive and random(3) == 1
       if not keeps_subject then subject = random(3) == 1 and walk.c:leader() or choose(members) end
-      steps[choose(deck)](walk, subject)
-    end
-    sleep(random() * choose { 1*ms, 10*ms, 10*ms, 50*ms, HEARTBEAT, 3 * E })
-  end
-end
-
----@type fun(walk: swarm.walk): faultline.member[]
-local function remaining_voters(walk)
-  local voters = {}
-  for _, m in ipairs(walk.c:members { removed = true }) do
-    if walk.is_voter[m] and not walk.is_leaving[m] then table.insert(voters, m) end
-  end
-  return voters
+      return choose(deck), subject
+    end,
+    after = function() return random() * choose { 1*ms, 10*ms, 10*ms, 50*ms, HEARTBEAT, 3 * E } end,
+  }
 end
 
 local preferred = episode and random(5) > 1 and episode.cluster or {}
@@ -323,7 +306,10 @@ scenario "swarm: a short walk, then the audit" {
     c:network { reorder = 0, duplicate = 0, loss = 0 }
     while #walk.faults > 0 do table.remove(walk.faults):undo() end
     if may_shrink then return end
-    if loses_minority then return changes.lose_minority(c, remaining_voters(walk), walk.voter_count) end
+    if loses_minority then
+      local function stays(m) return walk.is_voter[m] and not walk.is_leaving[m] end
+      return changes.lose_minority(c, kit.filter(c:members { removed = true }, stays), walk.voter_count)
+    end
 
     while walk.command_count > 0 or now() < walk.stalled_until do sleep(E / 4) end
     -- After a change of unknown outcome, nobody knows what a minority is.

@@ -7,32 +7,27 @@ local faults = require "faults"
 
 local world = {}
 
--- Draw first, decide after.
-local function draw(name, value) return param(name, value) end
-
 -- Does this fault exist in this world?
-local function exists(name, percent)
-  return draw(name, random(100) <= percent)
-end
+local function exists(name, percent) return param(name, random(100) <= percent) end
 
 -- A value where a fault exists, else `without`.
 local function where(name, percent, values, without)
   local is_there, value = random(100) <= percent, choose(values)
-  return draw(name, is_there and value or without)
+  return param(name, is_there and value or without)
 end
 
 local function cluster(is_beyond)
-  local members = draw("members", members_for_quorums(choose { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7, 7, 8, 9 }))
-  local learners = draw("learners", random(100) <= 20 and random(2) or 0)
+  local members = param("members", members_for_quorums(choose { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7, 7, 8, 9 }))
+  local learners = param("learners", random(100) <= 20 and random(2) or 0)
   local least = offers("etcd") and 0 or 100*ms -- Heartbeats dominate the cost of an external core.
-  local heartbeat = draw("heartbeat", math.max(least, choose { 10, 20, 50, 100, 100, 100, 200 } * ms))
-  local patience = draw("election_ticks", random(5, 15)) -- Election timeout in heartbeats.
-  local spread = draw("spread", choose { 1, 1, 1, 2 })
+  local heartbeat = param("heartbeat", math.max(least, choose { 10, 20, 50, 100, 100, 100, 200 } * ms))
+  local patience = param("election_ticks", random(5, 15)) -- Election timeout in heartbeats.
+  local spread = param("spread", choose { 1, 1, 1, 2 })
   local election = heartbeat * patience
   -- One small message at a time carries less than the clients ask for.
   local inflight, message = choose { 1, 2, 16, 512, 512 }, choose { 1, 512, 64*KiB, 1*MiB, 1*MiB }
-  inflight = draw("max_inflight", inflight)
-  message = draw("max_message", inflight <= 2 and math.max(message, 64*KiB) or message)
+  inflight = param("max_inflight", inflight)
+  message = param("max_message", inflight <= 2 and math.max(message, 64*KiB) or message)
   return {
     members = members,
     learners = offers("learners") and learners or 0,
@@ -47,11 +42,11 @@ local function cluster(is_beyond)
     vote_resets = where("vote_resets", 20, { "granted" }, "asked"),
     pre_vote = exists("pre_vote", 75),
     check_quorum = exists("check_quorum", 75),
-    snapshot_entries = draw("snapshot_entries", choose { 10, 10, 20, 50, 100, 1000, 10000 }),
-    catchup_entries = draw("catchup_entries", choose { 1, 5, 10, 50, 5000 }),
+    snapshot_entries = param("snapshot_entries", choose { 10, 10, 20, 50, 100, 1000, 10000 }),
+    catchup_entries = param("catchup_entries", choose { 1, 5, 10, 50, 5000 }),
     max_inflight = inflight,
     max_message = message,
-    segment = draw("segment", choose { 4*KiB, 64*KiB, 64*MiB }),
+    segment = param("segment", choose { 4*KiB, 64*KiB, 64*MiB }),
     lease_checkpoint = exists("lease_checkpoint", 30),
     progress_notify = 2*s,
     max_request = where("max_request", 20, { 8*KiB, 32*KiB }, 1536*KiB),
@@ -61,7 +56,7 @@ end
 -- Delays stay well below an election timeout, tails too, or there is nothing to demand: a
 -- link keeps its order, so one late frame holds up all behind it.
 local function latency(election)
-  local kind = draw("latency", choose { "lan", "lan", "wan", "exponential", "lognormal", "pareto" })
+  local kind = param("latency", choose { "lan", "lan", "wan", "exponential", "lognormal", "pareto" })
   local unit = election / 200
   return kind == "lan" and { unit / 10, unit }
     or kind == "wan" and { unit * 2, unit * 6 }
@@ -90,16 +85,16 @@ local function network(members)
     duplicate = where("duplicate", 40, { 0.001, 0.01, 0.1 }, 0),
     reorder = where("reorder", 40, { 0.001, 0.01, 0.1 }, 0),
     corrupt = where("corrupt", 30, { 0.0001, 0.001, 0.01 }, 0),
-    bandwidth = draw("bandwidth", is_narrow and math.tointeger(width) or 0),
+    bandwidth = param("bandwidth", is_narrow and math.tointeger(width) or 0),
     queue = where("queue", 20, queues, 4096),
     window = where("window", 20, { 1*KiB, 8*KiB }, 64*KiB),
   }
 end
 
 local function disk(election)
-  local kind = draw("sync", choose { "fast", "usual", "usual", "slow", "exponential" })
+  local kind = param("sync", choose { "fast", "usual", "usual", "slow", "exponential" })
   return {
-    write = draw("write", choose { 0, 0, 100*us }),
+    write = param("write", choose { 0, 0, 100*us }),
     sync = kind == "fast" and constant(0)
       or kind == "usual" and { 0.5*ms, 3*ms }
       or kind == "slow" and { election / 100, election / 25 }
@@ -131,12 +126,12 @@ local function work(self)
   local rate = choose { 10, 10, 10, 30, 100 } -- A short run finds as much as a long one.
   local is_slow = is_narrow(self) or not offers("etcd") -- A core may replicate one entry per round trip.
   return {
-    clients = draw("clients", random(8)),
-    rate = draw("rate", is_slow and 10 or rate),
-    mix = mixes[draw("mix", random(#mixes))],
-    keys = draw("keys", choose { 1, 3, 10, 50 }),
-    pick = draw("pick", choose { "uniform", "uniform", "zipf", "hot" }),
-    value = draw("value", choose { 1, 10, 64, 1000 }),
+    clients = param("clients", random(8)),
+    rate = param("rate", is_slow and 10 or rate),
+    mix = mixes[param("mix", random(#mixes))],
+    keys = param("keys", choose { 1, 3, 10, 50 }),
+    pick = param("pick", choose { "uniform", "uniform", "zipf", "hot" }),
+    value = param("value", choose { 1, 10, 64, 1000 }),
   }
 end
 
@@ -150,7 +145,7 @@ local kinds = {
 -- An option is changed on one member after the other, and some have it already.
 local function mixed(options)
   local is_under_way, count = random(100) <= 20, random(options.members)
-  local changed, list = draw("mixed", is_under_way and count or 0), {}
+  local changed, list = param("mixed", is_under_way and count or 0), {}
   for i = 1, math.min(changed, options.members) do list[i] = { pre_vote = not options.pre_vote } end
   return list
 end
@@ -170,14 +165,14 @@ local function background(self)
   self.disk.log_apart = exists("log_apart", 20)
   if exists("defrag", 20) then self.kinds[#self.kinds + 1] = "defrag" end
   if exists("late", 20) then self.kinds[#self.kinds + 1] = "late" end
-  self.api_clients = draw("api_clients", math.max(0, random(-1, 2)))
+  self.api_clients = param("api_clients", math.max(0, random(-1, 2)))
   self.quiet_periods = exists("quiet_periods", 50)
   self.triggered = exists("triggered", 50)
   if exists("compound", 40) then
     for _ = 1, 1 + #self.kinds // 4 do self.kinds[#self.kinds + 1] = "compound" end
   end
   self.sequences = exists("sequences", 50)
-  options.max_learners = draw("max_learners", choose { 1, 2, 4 })
+  options.max_learners = param("max_learners", choose { 1, 2, 4 })
   options.member = mixed(options)
 end
 
@@ -210,23 +205,21 @@ function world.draw(is_beyond)
   declare_param("latency", { values = { "lan", "wan", "exponential", "lognormal", "pareto" } })
   declare_param("sync", { values = { "fast", "usual", "slow", "exponential" } })
   declare_param("mix", { values = { "1", "2", "3", "4" } })
-  declare_param("workload", { values = { "values", "watches", "leases", "requests" } })
-  declare_param("action", { values = { "none", "reconfigure", "isolate", "transfer" } })
   local self = { kinds = {} }
   self.cluster = cluster(is_beyond)
   self.network = network(self.cluster)
   self.disk = disk(delay_scale(self.cluster.election))
   self.clock = { drift = where("drift", 50, { 10*ppm, 200*ppm, 1000*ppm }, 0) }
   self.work, self.answers = work(self), answers(self)
-  self.leases = draw("leases", random(0, 3))
-  self.locks = draw("locks", random(0, 3))
-  self.watches = draw("watches", random(0, 2))
+  self.leases = param("leases", random(0, 3))
+  self.locks = param("locks", random(0, 3))
+  self.watches = param("watches", random(0, 2))
   for kind, percent in pairs(kinds) do -- In order of the alphabet.
     local is_drawn, need = exists(kind, percent), needs[kind]
     if is_drawn and (not need or offers(need)) then self.kinds[#self.kinds + 1] = kind end
   end
-  self.rounds = draw("rounds", choose { 1, 1, 1, 1, 1, 1, 1, 1, 2, 3 })
-  self.pace = draw("pace", random(1, 20) / 10) -- Seconds between two faults, about.
+  self.rounds = param("rounds", choose { 1, 1, 1, 1, 1, 1, 1, 1, 2, 3 })
+  self.pace = param("pace", random(1, 20) / 10) -- Seconds between two faults, about.
   self.cluster.async_storage = exists("async_storage", 30)
   background(self)
   if offers("model") then thresholds(self.cluster) end

@@ -23,7 +23,6 @@ first_run) holds '--param quick=true --shard 1/4' "$root/scenarios/failures" ;;
 hazards) holds '--shard 1/16' "$root/scenarios/hazards" "$root/tests/core/hazards" "$root/tests/core/regressions" ;;
 swarm)
     holds '--seeds 60' "$root/scenarios/swarm"
-    holds '--seeds 60' "$root/scenarios/swarm/everything.lua" --param profile=operators
     ;;
 *) abort "no part $2" ;;
 esac

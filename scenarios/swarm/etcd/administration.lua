@@ -1,5 +1,6 @@
 -- Valid administrative requests to a healthy cluster, each of which must succeed.
 
+local kit = require "toolkit"
 local traffic = require "etcd.traffic"
 
 local administration = {}
@@ -56,16 +57,23 @@ local function maintain(c, voters, anyone)
   }))
 end
 
+-- A new member exits if the one that it asks has not applied its addition yet.
+---@param m faultline.member
+function administration.keep_starting(m)
+  eventually(function()
+    if m.alive then return true end
+    m:restart()
+    sleep(2*s)
+  end, { within = 60*s })
+end
+
 ---@param c faultline.cluster
 ---@param options faultline.add_member_options
 ---@return faultline.member # running
 function administration.add(c, options)
   options.within = 60*s -- The call also awaits the member's start.
   local m = require_success(c, "addition", function() return c:add_member(options) end, math.huge)
-  while not m.alive do -- It exits if the member that it asks has not applied its addition yet.
-    m:restart()
-    sleep(2*s)
-  end
+  administration.keep_starting(m)
   return m
 end
 
@@ -78,11 +86,7 @@ end
 ---@param c faultline.cluster
 ---@return faultline.member[]
 function administration.learners(c)
-  local list = {}
-  for _, m in ipairs(c:members { removed = true }) do
-    if m.role == "learner" then list[#list + 1] = m end
-  end
-  return list
+  return kit.filter(c:members { removed = true }, function(m) return m.role == "learner" end)
 end
 
 -- A learner would refuse the workloads' requests, and take the only place from those that the faults add.

@@ -3,9 +3,7 @@
 
 local administration = require "etcd.administration"
 local changes = require "faults.changes"
-local compound = require "faults.compound"
-local faults = require "faults"
-local padded_value = require "programs.padded_value"
+local kit = require "toolkit"
 local stage = require "programs.stage"
 local traffic = require "etcd.traffic"
 
@@ -27,8 +25,8 @@ function endings.restart(swarm)
   sleep(500*ms)
   local old = swarm.c:leader()
   local term = old and old.term
-  compound.restart(swarm.c:members { removed = true })
-  faults.await_answer(swarm, faults.prober(swarm))
+  kit.restart(swarm.c:members { removed = true })
+  swarm:await_answer()
   return term and swarm.c:await_leader().term > term
 end
 
@@ -56,7 +54,7 @@ function endings.sole_voter(swarm, clients)
   -- On a slow link, the leader commits further writes before the heir learns of the removal.
   local slow_link = c:inject("late", { on = leader, to = heir, latency = random(20, 150) * ms })
   clients:burst(leader, function() c:remove_member(leader) end)
-  local has_succeeded = stage.elect { heir } and writer:put("heir", unique_value())
+  local has_succeeded = kit.elect { heir } and writer:put("heir", unique_value())
   is_waiting = false
   reached("a removed leader outlived the first write of a sole voter", has_succeeded and leader.alive or false)
   count("sole_voter", has_succeeded) -- A known bug may end the run at the next read.
@@ -65,7 +63,7 @@ function endings.sole_voter(swarm, clients)
   if not offers("native") then leader:clock { drift = 0 } end
   if cut then cut:undo() end
   if slow_link then slow_link:undo() end
-  stage.await(10*s, function() return not leader.alive end)
+  kit.await(10*s, function() return not leader.alive end)
   return has_succeeded
 end
 
@@ -97,7 +95,7 @@ function endings.comeback(swarm)
     return on:write(on.leader) and c:promote(learner) and c:remove_member(leaver)
   end)
   sleep(9.5*s)
-  on.clients[on.leader.name]:async("put", "large", padded_value(8*KiB)) -- Only a write of several pages tears.
+  on.clients[on.leader.name]:async("put", "large", kit.padded_value(8*KiB)) -- Only a write of several pages tears.
 
   changes.come_back(on, victim, { victim }, function() sleep(1*s) end, "before:syscall fdatasync /wal/")
   c:await_healthy { within = 60*s }

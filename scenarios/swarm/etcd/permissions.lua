@@ -65,18 +65,17 @@ local REQUESTS = {
 ---@param root faultline.client
 function permissions.run(swarm, root)
   local user = swarm.c:client { user = "ada", password = "secret", timeout = 3*s, reconnect = 1*s }
-  local requests = table.move(shuffle(table.move(REQUESTS, 1, #REQUESTS, 1, {})), 1, 3, 1, {})
+  local requests = { table.unpack(shuffle { table.unpack(REQUESTS) }, 1, 3) }
   root:add_user("ada", "secret")
   for _, role in ipairs(ROLES) do
     root:add_role(role)
     root:grant_role("ada", role)
   end
   grant(root)
-  while not swarm.is_over do
+  swarm:work(400*ms, function()
     if random(3) == 1 then choose(CHANGES)(root) end
     choose(requests)(user)
-    sleep(random() * 400*ms)
-  end
+  end)
 end
 
 return permissions

@@ -2,25 +2,21 @@
 -- quiet cluster for their exact expectations, and both together would double the cost of a run.
 
 local administration = require "etcd.administration"
-local faults = require "faults"
+local choices = require "choices"
 local features = require "etcd.features"
 local interleavings = require "programs.interleavings"
+local kit = require "toolkit"
 local sequences = require "programs.sequences"
-local setup = require "sequences.setup"
 local state_audit = require "etcd.state_audit"
 
 local schedule = {}
 
 -- The names must be literals. Otherwise a campaign of the whole folder does not recognise these files as modules.
-local raft = require "etcd.sequences.raft"
-local recovery = require "etcd.sequences.recovery"
-local backlogs = require "etcd.sequences.backlogs"
-local refusals = require "etcd.sequences.refusals"
-local access = require "etcd.sequences.access"
-local contention = require "etcd.sequences.contention"
-local bootstrap = require "etcd.sequences.bootstrap"
-local of_episodes = require("etcd.episodes.aliases").sequences
-for _, module in ipairs { raft, recovery, backlogs, refusals, access, contention, bootstrap, of_episodes } do
+for _, module in ipairs {
+  require "etcd.sequences.raft", require "etcd.sequences.recovery", require "etcd.sequences.backlogs",
+  require "etcd.sequences.refusals", require "etcd.sequences.access", require "etcd.sequences.contention",
+  require "etcd.sequences.bootstrap", require("etcd.episodes.aliases").sequences,
+} do
   for name, sequence in pairs(module) do sequences.all[name] = sequence end
 end
 
@@ -29,10 +25,9 @@ local OVERLAPPING = { "generated_requests", "overlapping_maintenance" }
 local DRAWN_COUNT = 3
 
 -- After a loss of data, the checkers would be blind for the rest of the run.
-local drawable = {}
-for name, sequence in pairs(sequences.all) do
-  if not (sequence.loses_data or setup.has(OVERLAPPING, name)) then table.insert(drawable, name) end
-end
+local drawable = kit.filter(choices.keys(sequences.all), function(name)
+  return not (sequences.all[name].loses_data or kit.has(OVERLAPPING, name))
+end)
 
 -- Lets a campaign name the sequences that have not reached their states.
 function schedule.announce()
@@ -54,7 +49,7 @@ function schedule.draw(swarm, of_features, is_short, has_first_pass)
   if #of_features > 0 then drawn[1] = choose_evenly("sequence of a feature", of_features) end
   for place = 1, DRAWN_COUNT do
     local name = sequences.usable(swarm, choose_evenly("sequence " .. place, drawable), drawable)
-    if not setup.has(drawn, name) then table.insert(drawn, name) end
+    if not kit.has(drawn, name) then table.insert(drawn, name) end
   end
   table.insert(drawn, (sequences.usable(swarm, choose(OVERLAPPING), OVERLAPPING)))
 
@@ -73,7 +68,7 @@ function schedule.run(swarm, chosen, may_hold)
   for _, name in ipairs(chosen) do
     local is_reached, sequence = sequences.run(swarm, name), sequences.all[name]
     if is_reached then reached(sequence.state, true, "sequence " .. name) end
-    faults.await_answer(swarm, faults.prober(swarm))
+    swarm:await_answer()
     state_audit.run(swarm)
   end
   -- A later fault could free a member that is stuck.

@@ -1,6 +1,8 @@
 -- Clients that keep working through an operator's procedure. Each member has one, so a read is waiting when a member
 -- takes over, and a write is in flight when one leaves. They expect nothing: the checkers see their replies.
 
+local kit = require "toolkit"
+
 local KEY = "procedure"
 local PERIOD = 250*ms
 local TIMEOUT = 3*s -- Longer than an election.
@@ -28,13 +30,9 @@ end
 -- Reads from every running voter, and writes through one.
 ---@return faultline.handle? read one of them
 function traffic:send_round()
-  local clients, read = {}, nil
-  for _, m in ipairs(self.c:members { removed = true }) do
-    if m.alive and m.role ~= "learner" then table.insert(clients, self:client_of(m)) end
-  end
-
-  for _, client in ipairs(clients) do read = client:async("get", KEY) end
-  if self.may_write and #clients > 0 then choose(clients):async("put", KEY, unique_value()) end
+  local voters, read = kit.serving(self.c), nil
+  for _, m in ipairs(voters) do read = self:client_of(m):async("get", KEY) end
+  if self.may_write and #voters > 0 then self:client_of(choose(voters)):async("put", KEY, unique_value()) end
   return read
 end
 

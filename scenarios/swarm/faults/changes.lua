@@ -1,11 +1,7 @@
 -- Restarts around changes of membership, for cores and servers. Unlike the sequences of lasting.lua, these leave other
 -- members behind, so a run has at most one, and no faults after it.
 
-local compound = require "faults.compound"
-local faults = require "faults"
-local setup = require "sequences.setup"
-local sides = require "sides"
-local stage = require "programs.stage"
+local kit = require "toolkit"
 
 local changes = {}
 
@@ -18,8 +14,8 @@ local CATCH_UP_POINTS = { { "before:sync", 1 }, { "before:append", 2 } }
 ---@return boolean is_removed
 local function retire(c, m)
   if not c:remove_member(m) then return false end
-  faults.retired[m.name] = true
-  stage.await(2 * E, function() return not m.alive end)
+  kit.retired[m.name] = true
+  kit.await(2 * E, function() return not m.alive end)
   if m.alive then m:crash() end
   return true
 end
@@ -44,13 +40,13 @@ function changes.idle_restart(on)
   local idle_time = random(1.0, 3.0) * E
   if offers("model") then idle_time = idle_time / 10 end -- The core syncs any commit index within a second.
   sleep(idle_time)
-  stage.kill(voters)
-  local quorum = sides.bare_quorum(c, shuffle(voters))
-  compound.revive(quorum)
-  local leader = stage.elect(quorum, 30 * E)
+  kit.kill(voters)
+  local quorum = kit.bare_quorum(c, shuffle(voters))
+  kit.revive(quorum)
+  local leader = kit.elect(quorum, 30 * E)
   reached("a quorum restarted in a cluster that had been idle since a removal", true)
   expect(leader or not checker_runs("progress"), "a quorum that restarts after a removal elects a leader")
-  compound.revive(voters)
+  kit.revive(voters)
   return true
 end
 
@@ -64,14 +60,14 @@ end
 function changes.come_back(on, victim, near, catch_up, point)
   local nth = 1
   if not point then point, nth = table.unpack(choose(CATCH_UP_POINTS)) end
-  local disarm = stage.kill_at_sync(victim, nth, point)
+  local disarm = kit.kill_at_sync(victim, nth, point)
   catch_up()
   disarm()
   reached("a member died while it caught up with changes, and returned without the leader", not victim.alive)
 
-  if victim.alive then stage.kill { victim } end
-  on:separate { victim, table.unpack(setup.others(near, victim)) }
-  compound.revive { victim }
+  if victim.alive then kit.kill { victim } end
+  on:separate { victim, table.unpack(kit.others(near, victim)) }
+  kit.revive { victim }
   on:write(on.leader)
   sleep(4 * E)
   on:send_reads { victim }

@@ -1,35 +1,12 @@
 -- Compound faults: short combinations that independent random faults rarely produce. They run alongside other
 -- faults, and each may return a function that undoes it.
 
+local kit = require "toolkit"
+
 local compound = {}
 
--- Restart the members that crashed or lost power.
----@param members faultline.member[]
-function compound.revive(members)
-  for _, m in ipairs(members) do
-    if not m.alive and (m.exit == "crashed" or m.exit == "powered off") then m:restart() end
-  end
-end
-
--- Crash each running member, and restart it at once.
----@param members faultline.member[]
-function compound.restart(members)
-  for _, m in ipairs(members) do
-    if m.alive then
-      m:crash()
-      m:restart()
-    end
-  end
-end
-
--- Send writes to one member without waiting for responses.
----@param c faultline.cluster
----@param m faultline.member
----@param count integer
-function compound.async_writes(c, m, count)
-  local cli = c:client { endpoints = { m }, timeout = 3*s }
-  for i = 1, count do cli:async("put", "lonely/" .. random(4), m.id .. " alone " .. i) end
-end
+---@type table<string, fuzz.act>
+local patterns = {}
 
 -- The cuts of one compound fault, which it ends without ending those of other faults.
 ---@param c faultline.cluster
@@ -46,10 +23,8 @@ end
 
 -- Isolate one or two successive leaders with uncommitted writes, so that the longest log is not the most up to
 -- date.
----@param swarm swarm.state
----@return fun()
-function compound.uncommitted_tail(swarm)
-  local c, E = swarm.c, swarm.world.cluster.election
+function patterns.uncommitted_tail(swarm)
+  local c = swarm.c
   local cut, reconnect = own_cuts(c)
   local round = swarm.round
   spawn(function()
@@ -57,7 +32,7 @@ function compound.uncommitted_tail(swarm)
       local leader = c:leader()
       if not leader or swarm.round ~= round then return end
       cut("isolate", leader)
-      compound.async_writes(c, leader, random(12))
+      kit.async_writes(c, leader, random(12))
       sleep(random() * E / 2)
       if random(3) == 1 and leader.alive and swarm.round == round then leader:crash() end
       sleep(random(1.0, 4.0) * E)
@@ -66,16 +41,13 @@ function compound.uncommitted_tail(swarm)
   end)
   return function()
     reconnect()
-    compound.revive(c:members { removed = true })
+    kit.revive(c:members { removed = true })
   end
 end
 
 -- An isolated candidate raises its term while the others commit in a lower one. Then their leader crashes.
----@param swarm swarm.state
----@param m faultline.member
----@return fun()|nil
-function compound.hidden_candidate(swarm, m)
-  local c, E = swarm.c, swarm.world.cluster.election
+function patterns.hidden_candidate(swarm, m)
+  local c = swarm.c
   local cut, reconnect = own_cuts(c)
   local round, leader = swarm.round, c:leader()
   if not leader or leader == m then return end
@@ -87,7 +59,7 @@ function compound.hidden_candidate(swarm, m)
     sleep(random(2.0, 5.0) * E)
     if swarm.round ~= round then return end
     cut("isolate", m)
-    compound.async_writes(c, leader, random(5))
+    kit.async_writes(c, leader, random(5))
     sleep(E / 2)
     if swarm.round ~= round then return end
     if leader.alive then leader:crash() end
@@ -95,47 +67,38 @@ function compound.hidden_candidate(swarm, m)
   end)
   return function()
     reconnect()
-    compound.revive { leader }
+    kit.revive { leader }
   end
 end
 
 -- The up-to-date members crash while a lagging member receives a snapshot.
----@param swarm swarm.state
----@param m faultline.member
----@return fun()|nil
-function compound.crash_during_snapshot(swarm, m)
-  local c, E = swarm.c, swarm.world.cluster.election
+function patterns.crash_during_snapshot(swarm, m)
+  local c = swarm.c
   local cut, reconnect = own_cuts(c)
   local round, leader, crashed = swarm.round, c:leader(), {}
   if not leader or leader == m then return end
   cut("isolate", m)
   spawn(function()
-    compound.async_writes(c, leader, random(20, 60))
+    kit.async_writes(c, leader, random(20, 60))
     sleep(random(1.0, 3.0) * E)
     if swarm.round ~= round then return end
     at("after:receive SnapshotChunk", { member = m, nth = random(2) }, function()
       if swarm.round ~= round then return end
       if random(2) == 1 then m:disk { stall = random(1.0, 4.0) * E } end
-      for _, other in ipairs(c:members { removed = true }) do
-        if other ~= m and other.alive and not other.paused and random(4) > 1 then
-          other:crash()
-          crashed[#crashed + 1] = other
-        end
-      end
+      local peers = kit.others(c:members { removed = true }, m)
+      crashed = kit.filter(peers, function(other) return kit.is_active(other) and random(4) > 1 end)
+      kit.crash(crashed)
     end)
     reconnect()
   end)
   return function()
     reconnect()
-    compound.revive(crashed)
+    kit.revive(crashed)
   end
 end
 
 -- A member with an apply backlog becomes a transfer target or loses its leader.
----@param swarm swarm.state
----@param m faultline.member
----@return fun()
-function compound.apply_backlog(swarm, m)
+function patterns.apply_backlog(swarm, m)
   local c, round = swarm.c, swarm.round
   local cut, reconnect = own_cuts(c)
   m:slow(choose { 1000, 100000 }, "apply")
@@ -169,15 +132,13 @@ function compound.override_link(swarm, from, to, options)
 end
 
 -- Drop the leader's whole in-flight window to one follower.
----@param swarm swarm.state
----@param m faultline.member
-function compound.drop_window(swarm, m)
+function patterns.drop_window(swarm, m)
   local c, leader = swarm.c, swarm.c:leader()
   if not leader or leader == m then return end
   c:link(leader, m, { loss = 1 })
   swarm.late[#swarm.late + 1] = { leader, m }
   spawn(function()
-    sleep(random() * swarm.world.cluster.election)
+    sleep(random() * E)
     compound.override_link(swarm, leader, m)
   end)
 end
@@ -211,28 +172,21 @@ end
 local responses = { "MsgAppResp", "MsgHeartbeatResp", "MsgVoteResp", "MsgPreVoteResp", "MsgReadIndexResp" }
 
 -- Deliver responses long after their requests have timed out.
----@param swarm swarm.state
----@param m faultline.member
----@return fun()
-function compound.late_responses(swarm, m)
-  local E, kind, undos = swarm.world.cluster.election, choose(responses), {}
-  for _, other in ipairs(swarm.c:members { removed = true }) do
-    if other ~= m then undos[#undos + 1] = compound.delay_messages(swarm, m, other, kind, { 0, 4 * E }) end
+function patterns.late_responses(swarm, m)
+  local kind, undos = choose(responses), {}
+  for i, other in ipairs(kit.others(swarm.c:members { removed = true }, m)) do
+    undos[i] = compound.delay_messages(swarm, m, other, kind, { 0, 4 * E })
   end
-  return function()
-    for _, undo in ipairs(undos) do undo() end
-  end
+  return kit.together(undos)
 end
 
 local all = {
-  compound.uncommitted_tail, compound.uncommitted_tail, compound.hidden_candidate, compound.crash_during_snapshot,
-  compound.apply_backlog, compound.drop_window, compound.late_responses,
+  patterns.uncommitted_tail, patterns.uncommitted_tail, patterns.hidden_candidate, patterns.crash_during_snapshot,
+  patterns.apply_backlog, patterns.drop_window, patterns.late_responses,
 }
 
 -- Inject a random compound fault involving `m`.
----@param swarm swarm.state
----@param m faultline.member
----@return fun()|nil
+---@type fuzz.act
 function compound.inject(swarm, m) return choose(all)(swarm, m) end
 
 return compound

@@ -2,9 +2,7 @@
 -- victim's election timeout. These sequences suit cores and servers, and leave the membership as it is. The findings of
 -- Antithesis and of mit-pdos/etcd-grove guided their design.
 
-local compound = require "faults.compound"
-local setup = require "sequences.setup"
-local sides = require "sides"
+local kit = require "toolkit"
 local stage = require "programs.stage"
 
 local PATIENCE, STABLE_PERIOD = 30, 4 -- In election timeouts.
@@ -55,7 +53,7 @@ end
 ---@return boolean
 local function lasts_and_commits(on, leader)
   local term = leader.term
-  local is_deposed = stage.await(STABLE_PERIOD * E, function() return not setup.leads(leader, term) end)
+  local is_deposed = kit.await(STABLE_PERIOD * E, function() return not kit.leads(leader, term) end)
   return not is_deposed and on:write(leader)
 end
 
@@ -89,7 +87,7 @@ all.partial_partition = {
       disturb(on)
       shuffle(voters)
     end
-    cut_links(c, voters, #sides.bare_quorum(c, voters))
+    cut_links(c, voters, #kit.bare_quorum(c, voters))
 
     if not must_keep_leader(on) then
       sleep(STABLE_PERIOD * E)
@@ -102,7 +100,7 @@ all.partial_partition = {
       expect(lasts_and_commits(on, on.leader), "members that return from a partition do not depose the leader")
     else
       local patience = PATIENCE * E + 30*s -- After a cut, TCP waits for its next retransmission.
-      local has_leader = stage.await(patience, function() return has_lasting_leader(on) end)
+      local has_leader = kit.await(patience, function() return has_lasting_leader(on) end)
       expect(has_leader, "a connected majority keeps a leader that commits")
     end
     return true
@@ -133,13 +131,13 @@ all.leader_churn = {
   run = function(on)
     local c, leader, has_led, is_reached = on.c, on.leader, {}, false
     for _ = 1, random(5, 10) do
-      local peers = shuffle(setup.others(on:voters(), leader))
+      local peers = shuffle(kit.others(on:voters(), leader))
       c:hold(leader, peers)
       c:hold(peers, leader)
       send_patient_writes(c, leader, choose { 1, 2, 8 })
       has_led[leader] = true
 
-      leader = stage.elect(peers)
+      leader = kit.elect(peers)
       if not leader then break end
       is_reached = is_reached or has_led[leader]
       if random(3) > 1 then on:write(leader) end
@@ -158,18 +156,18 @@ all.leader_churn = {
 ---@param former faultline.member the present leader
 ---@return faultline.member? heir
 local function elect_without(on, voter, former)
-  local rest = setup.others(on:voters(), voter)
-  stage.kill { voter }
+  local rest = kit.others(on:voters(), voter)
+  kit.kill { voter }
   if offers("transfer") then
-    on.c:move_leader(choose(setup.others(rest, former)))
+    on.c:move_leader(choose(kit.others(rest, former)))
     sleep(E / 4)
   else
-    stage.reboot { former }
+    kit.reboot { former }
   end
 
-  local heir = stage.elect(rest)
-  compound.revive { voter }
-  stage.await(3 * E, function() return voter.leader == heir end)
+  local heir = kit.elect(rest)
+  kit.revive { voter }
+  kit.await(3 * E, function() return voter.leader == heir end)
   return heir
 end
 
@@ -180,7 +178,7 @@ end
 local function require_read(on, leader)
   if not (checker_runs("history") and checker_runs("progress")) then return end
   local client = on.clients[leader.name]
-  local serves = stage.await(10 * E, function() return leader.role ~= "leader" or client:get(stage.KEY) ~= false end)
+  local serves = kit.await(10 * E, function() return leader.role ~= "leader" or client:get(stage.KEY) ~= false end)
   expect(serves, "a member that is elected without the last write serves a read")
 end
 
@@ -188,35 +186,35 @@ end
 ---@param former faultline.member the present leader
 ---@return boolean is_struck
 local function interrupt_vote(on, former)
-  local voter = choose(setup.others(on:voters(), former))
+  local voter = choose(kit.others(on:voters(), former))
   local heir = elect_without(on, voter, former)
   if not heir or heir == former then return false end
 
   -- The former leader's side lacks a write, and becomes a majority together with the voter.
-  local candidates = { former, table.unpack(setup.others(on:voters(), former, heir, voter)) }
-  local stale = sides.minority(on.c, candidates, on:voters())
-  local holders = setup.others(on:voters(), voter, table.unpack(stale))
-  stage.kill(stale)
+  local candidates = { former, table.unpack(kit.others(on:voters(), former, heir, voter)) }
+  local stale = kit.minority(on.c, candidates, on:voters())
+  local holders = kit.others(on:voters(), voter, table.unpack(stale))
+  kit.kill(stale)
   local has_written = on:write(heir)
   sleep(E) -- The voter finishes what it writes in the background, so that its next syncs are those of its vote.
-  stage.kill(holders)
+  kit.kill(holders)
   sleep(E / 10)
 
-  local disarm = stage.kill_at_sync(voter, random(choose { 2, 6, 6 }))
+  local disarm = kit.kill_at_sync(voter, random(choose { 2, 6, 6 }))
   local function is_down() return not voter.alive end
-  local is_struck = stage.await(2 * E, is_down)
-  compound.revive(stale) -- With PreVote, the voter stores a vote only once it has peers.
-  is_struck = is_struck or stage.await(3 * E, is_down)
+  local is_struck = kit.await(2 * E, is_down)
+  kit.revive(stale) -- With PreVote, the voter stores a vote only once it has peers.
+  is_struck = is_struck or kit.await(3 * E, is_down)
   disarm()
 
   sleep(random() * E / 2)
-  compound.revive { voter }
+  kit.revive { voter }
   table.insert(stale, voter)
-  local successor = stage.elect(stale, 4 * E)
+  local successor = kit.elect(stale, 4 * E)
   if has_written and successor and successor ~= voter then require_read(on, successor) end
   on:write(successor)
   on:send_reads(stale)
-  compound.revive(holders)
+  kit.revive(holders)
   return is_struck or false
 end
 
@@ -226,7 +224,7 @@ all.interrupted_vote = {
   run = function(on)
     local is_reached = false
     for _ = 1, on.swarm.world.vote_rounds or 3 do
-      local leader = stage.elect(on:voters())
+      local leader = kit.elect(on:voters())
       if not leader then break end
       is_reached = interrupt_vote(on, leader) or is_reached
       sleep(E)

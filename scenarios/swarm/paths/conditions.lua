@@ -1,7 +1,7 @@
 -- What else may go on while a path changes the state, and while the member's state is used. Each begins at such a
 -- moment, and ends by itself.
 
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 local state = require "paths.state"
 local traffic = require "etcd.traffic"
 
@@ -56,7 +56,7 @@ all.dropped_proposals = {
   state = "a lease fell due while its leader dropped proposals",
   begin = function(on, confirm)
     local leader = on:leader()
-    local target, cli = on.absentee or setup.others(on.voters, leader)[1], on:reach(leader)
+    local target, cli = on.absentee or kit.others(on.voters, leader)[1], on:reach(leader)
     local ttl = math.max(EXPIRING_TTL, math.ceil(1.5 * E))
     local lease = target and on.data.leases and cli:grant(ttl)
     if not lease then return end

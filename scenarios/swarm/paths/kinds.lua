@@ -18,7 +18,6 @@ local values = require "etcd.requests.values"
 
 local refuses, HAS_REVISIONS = api.refuses, state.HAS_REVISIONS
 local SHORT_TTL, FRESH_TTL = 6*s, 3*s
-local OPERATIONS_PER_TXN = 100 -- etcd allows 128.
 
 ---@alias swarm.kind_step fun(on: swarm.path_state, own: table) `own` is the kind's part of the state
 
@@ -257,7 +256,7 @@ local function await_end(on, lease, due)
 end
 
 all.leases = {
-  applies = function() return HAS_REVISIONS or offers("leases") and offers("registers") and checker_runs("lease") end,
+  applies = function() return HAS_REVISIONS or leases.apply() end,
   make = function(on, own)
     own.lasting, own.revoked, own.short, own.round = {}, {}, {}, 0
     if not HAS_REVISIONS then
@@ -326,31 +325,11 @@ all.leases = {
 
 -- --- a crowd ---
 
--- A batch or a buffer may hold only so many objects. Half of the keys share one lease. Only a
--- seed with the dimension `size` has this kind.
+-- Only a seed with the dimension `size` has this kind.
 all.crowd = {
-  change = function(on, crowd)
-    if crowd.leases then return end
-
-    local grants, puts = {}, {}
-    crowd.leases = {}
-    for i = 1, on.dimensions.size do grants[i] = on.root:async("grant", 40*hour) end
-    for _, handle in ipairs(grants) do table.insert(crowd.leases, handle:await() or nil) end
-    for i, lease in ipairs(crowd.leases) do
-      table.insert(puts, { "put", "crowd-own-" .. i, unique_value(), { lease = lease } })
-      table.insert(puts, { "put", "crowd-shared-" .. i, unique_value(), { lease = crowd.leases[1] } })
-    end
-    for first = 1, #puts, OPERATIONS_PER_TXN do
-      on:write { table.unpack(puts, first, math.min(first + OPERATIONS_PER_TXN - 1, #puts)) }
-    end
-  end,
+  change = function(on) on.dimensions:gather_crowd(on.root) end,
   look = function(on) on.own:range("crowd-", nil, { prefix = true }) end,
-  use = function(on, crowd)
-    if not crowd.leases[1] then return end
-    on.own:lease(crowd.leases[1].id):ttl { keys = true }
-    for _, place in ipairs { 1, #crowd.leases } do on.own:lease(crowd.leases[place].id):revoke() end
-    dimensions.count("size", on.own:range("crowd-", nil, { prefix = true }) ~= false)
-  end,
+  use = function(on) dimensions.use_crowd(on.own) end,
 }
 
 -- --- accounts ---

@@ -1,10 +1,10 @@
 -- The kind `members` of kinds.lua. A learner that never starts changes the configuration, and costs no process. If the
 -- run owns its cluster, real members also join and leave, and one is removed without ever learning of it.
 
+local administration = require "etcd.administration"
 local api = require "etcd.api"
 local configurations = require "etcd.configurations"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
+local kit = require "toolkit"
 local state = require "paths.state"
 
 local refuses = api.refuses
@@ -51,13 +51,7 @@ function members.add(on, options)
   if on.absentee then m, err = add() else m = on:insist("an addition", add) end
   if m == false then return withdraw_learner(on, err.member) end
   expect(m, "etcd accepts an addition")
-
-  local function runs() -- It exits if the member that it asks has not applied its addition yet.
-    if m.alive then return true end
-    m:restart()
-    sleep(2*s)
-  end
-  eventually(runs, { within = state.PATIENCE })
+  administration.keep_starting(m)
   return m
 end
 
@@ -97,7 +91,7 @@ end
 ---@param on swarm.path_state
 ---@param m faultline.member a voter
 function members.remove(on, m)
-  on.voters = setup.others(on.voters, m)
+  on.voters = kit.others(on.voters, m)
   on:choose_operator()
   if on.has_gateway then
     on:must_post("a removal", "cluster/member/remove", { ID = api.id(m) })
@@ -145,8 +139,8 @@ end
 ---@param newest faultline.member it stays
 local function shrink(on, newest)
   while #on.voters > 3 do
-    local candidates = setup.others(setup.others(setup.others(on.voters, on.m), newest), on.heir)
-    local leaver = setup.has(candidates, on.keeper) and on.keeper or candidates[1]
+    local candidates = kit.others(on.voters, newest, on.m, on.heir)
+    local leaver = kit.has(candidates, on.keeper) and on.keeper or candidates[1]
     if leaver == on:leader() then on:lead(newest) end
     members.remove(on, leaver)
   end
@@ -159,7 +153,7 @@ end
 local function try_invalid_changes(on, own)
   if not on.has_gateway then return end
   local taken = { own.absent and own.absent.url or own.urls[on.via] or url(on.via.name) }
-  local other = setup.others(on.voters, on.via)[1]
+  local other = kit.others(on.voters, on.via)[1]
 
   refuses("a peer URL that is in use", post(on, "add", { peerURLs = taken, isLearner = not own.absent }))
   if other then refuses("a peer URL that is in use", post(on, "update", { ID = api.id(other), peerURLs = taken })) end
@@ -184,7 +178,7 @@ end
 
 ---@param on swarm.path_state
 local function try_bare_quorum(on)
-  local others = setup.others(on.voters, on.via)
+  local others = kit.others(on.voters, on.via)
   if #others == 0 or #others % 2 == 1 or on.lacks_voters or api.has_flag(on.c, "strict-reconfig-check") then return end
 
   local spare = { table.unpack(others, 1, #others // 2) }
@@ -278,10 +272,10 @@ function members.use(on, own)
   own.used_at = now()
   if not own.ghost or own.is_ghost_lost then return end
 
-  local others = setup.others(on.voters, on.m)
+  local others = kit.others(on.voters, on.m)
   local partition = others[1] and on.c:inject("partition", { on = own.ghost, to = others })
   own.ghost:restart { initial_corrupt_check = false }
-  local has_left = stage.await(on.is_calm and 5*s or state.PATIENCE, function() return not own.ghost.alive end)
+  local has_left = kit.await(on.is_calm and 5*s or state.PATIENCE, function() return not own.ghost.alive end)
   expect(has_left, "a member turns away a removed member")
   if partition then partition:undo() end
 end

@@ -10,8 +10,8 @@ local choices = require "choices"
 local conditions = require "paths.conditions"
 local dimensions = require "dimensions"
 local kinds = require "paths.kinds"
+local kit = require "toolkit"
 local paths = require "paths.paths"
-local setup = require "sequences.setup"
 local state = require "paths.state"
 
 local passage = {}
@@ -47,9 +47,7 @@ local function find_voters(on)
     if not listed.learner then listed_count = listed_count + 1 end
   end
 
-  for _, m in ipairs(c:members()) do
-    if m.alive and is_voter[m.member_id] then table.insert(on.voters, m) end
-  end
+  on.voters = kit.filter(c:members(), function(m) return m.alive and is_voter[m.member_id] end)
   on.lacks_voters = #on.voters < listed_count
 end
 
@@ -70,7 +68,7 @@ function passage.make(swarm, options)
   if not options.voters then find_voters(on) end
   on.owns_cluster, on.is_calm, on.keeper = options.owns_cluster, options.is_calm, options.keeper
   for _, name in ipairs(kinds.ORDER) do
-    if setup.has(options.kinds or kinds.ORDER, name) and kinds.all[name].applies(on) then
+    if kit.has(options.kinds or kinds.ORDER, name) and kinds.all[name].applies(on) then
       table.insert(on.kinds, name)
       on.data[name] = {}
     end
@@ -125,11 +123,11 @@ end
 ---@param on swarm.path_state
 ---@param path swarm.path
 local function choose_roles(on, path)
-  local usual = setup.others(on.voters, on.keeper)
+  local usual = kit.others(on.voters, on.keeper)
   if path.needs == "own log" then on.m = on.m or on.keeper end
   on.m = on.m or usual[2] or usual[1] or on.keeper
 
-  local leader = setup.others(usual, on.m)[1]
+  local leader = kit.others(usual, on.m)[1]
   if path.needs == "log" and on.keeper ~= on.m then leader = on.keeper or leader end
   on.heir = leader
   if path.leads then leader = on.m end
@@ -160,7 +158,7 @@ function passage.take(on, name, run)
   look(on, on.m)
 
   on.is_in_transition = false
-  if on.dimensions.absence then on:forget_clients(setup.others(on.voters, on.m)) end
+  if on.dimensions.absence then on:forget_clients(kit.others(on.voters, on.m)) end
   on.dimensions:finish()
   if path.state then count(path.state, is_reached, "path " .. name) end
   return is_reached

@@ -3,9 +3,8 @@
 
 local api = require "etcd.api"
 local dimensions = require "dimensions"
+local kit = require "toolkit"
 local members = require "paths.members"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
 local state = require "paths.state"
 
 local IS_ETCD, PATIENCE = state.IS_ETCD, state.PATIENCE
@@ -59,7 +58,7 @@ end
 ---@param seen swarm.witness
 ---@return boolean?
 local function await(seen)
-  stage.await(PATIENCE, function() return seen.has_seen end)
+  kit.await(PATIENCE, function() return seen.has_seen end)
   seen.kills = nil
   return seen.has_seen
 end
@@ -143,7 +142,7 @@ local function drop_log(on)
   sleep(100*ms)
   if on.swarm.world.cluster.catchup_entries then return end
 
-  local others = setup.others(on.voters, on.absentee)
+  local others = kit.others(on.voters, on.absentee)
   for _, m in ipairs(others) do
     if m.alive then m:crash() end
     m:restart { initial_corrupt_check = false } -- It would wait for the absent member.
@@ -163,42 +162,19 @@ local function receive_snapshot(on, change, kills)
   return await(seen)
 end
 
--- Repeats `attempt`, and fails one later sync each time, until none is left. The member may exit or go on. It then
--- loses power, because a mere restart would read the unwritten pages from the cache.
----@param on swarm.path_state
----@param point string
----@param attempt fun()
----@return boolean has_failed
+-- Repeats `attempt`, and fails one later sync each time, until none is left. Syncs count from `point`.
+---@type fun(on: swarm.path_state, point: string, attempt: fun()): boolean
 local function fail_each_sync(on, point, attempt)
-  local m, sync_count, limit, is_failing = on.m, nil, 0, false
-  local function fail()
-    is_failing = true
-    m:disk { error = { sync = 1 } }
-    dimensions.count("errors", true)
-    spawn(function()
-      stage.await(E, function() return not m.alive end)
-      m:disk { error = { sync = 0 } }
-      if m.exit ~= "powered off" then m:power_off() end
-      is_failing = false
-    end)
-  end
-
-  local triggers = {
-    at(point, { member = m }, function() sync_count = sync_count or 0 end),
-    at("before:sync", { member = m }, function()
-      sync_count = sync_count and sync_count + 1
-      if sync_count == limit then fail() elseif is_failing then m:disk { error = { sync = 0 } } end
-    end),
-  }
+  local m, limit = on.m, 0
   repeat
-    sync_count, limit = nil, limit + 1
+    local await_end
+    limit = limit + 1
+    local trigger = at(point, { member = m, nth = 1 }, function() await_end = dimensions.fail_sync(m, limit) end)
     attempt()
-    local has_failed = (sync_count or 0) >= limit
-    sync_count = limit + 1 -- No sync fails until the next attempt.
-    while is_failing do sleep(E / 50) end
+    trigger:cancel()
+    local has_failed = await_end and await_end()
     if has_failed then paths.reboot(on, { m }, "power_off") end
   until not has_failed or limit == STEPS_MAX
-  for _, trigger in ipairs(triggers) do trigger:cancel() end
   return limit > 1
 end
 
@@ -233,11 +209,12 @@ local function interrupt_each_step(on, kills, point, attempt)
 end
 
 -- etcd does not sync a folder after a rename, and that known bug would end most runs that can lose one.
----@type fun(on: swarm.path_state): "crash"|"power_off"
+---@type fun(on: { swarm: swarm.state }): "crash"|"power_off"
 local function hardest_kill(on)
   if IS_ETCD and not on.swarm.world.cluster.ordered_names and random(4) > 1 then return "crash" end
   return "power_off"
 end
+paths.hardest_kill = hardest_kill
 
 -- --- restarts ---
 
@@ -278,7 +255,7 @@ all.torn_record = {
       local m, cli = on.m, on:reach(on.m)
       local trigger = at("before:sync segment", { member = m, nth = 1 }, function() m:power_off { tear = tear } end)
       cli:async("delete", ("x"):rep(16*KiB))
-      local was_torn = stage.await(2 * E, function() return not m.alive end)
+      local was_torn = kit.await(2 * E, function() return not m.alive end)
       trigger:cancel()
 
       paths.reboot(on, { m }, "crash")
@@ -295,9 +272,9 @@ all.interrupted_own_snapshot = {
     local point = IS_ETCD and "before:func (*EtcdServer).snapshot" or "snapshot"
     return interrupt_each_step(on, hardest_kill(on), point, function()
       local cli = on:new_client(on.m)
-      stage.await(PATIENCE, function() return not on.m.alive or cli:get("alarm") ~= false end)
+      kit.await(PATIENCE, function() return not on.m.alive or cli:get("alarm") ~= false end)
       for _ = 1, on.swarm.world.cluster.snapshot_entries + 5 do cli:async("delete", "absent") end
-      stage.await(2*s, function() return not on.m.alive end)
+      kit.await(2*s, function() return not on.m.alive end)
     end)
   end,
 }
@@ -347,7 +324,7 @@ all.interrupted_installation = {
     local seen = witness(on.m, "installed")
     reconnect(on)
     return interrupt_each_step(on, "crash", "receive MsgSnap", function()
-      stage.await(5*s + 2 * E, function() return seen.has_seen or not on.m.alive end)
+      kit.await(5*s + 2 * E, function() return seen.has_seen or not on.m.alive end)
     end)
   end,
 }
@@ -361,7 +338,7 @@ all.changed_cluster = {
   state = "a member returned to a leader that it had never known", voters = 3,
   applies = function(on) return on.owns_cluster end,
   run = function(on, change)
-    local known = setup.others(on.c:members { removed = true })
+    local known = kit.others(on.c:members { removed = true })
     on.grows = true
     miss(on, change)
     if on.swarm.world.cluster.catchup_entries then drop_log(on) end
@@ -369,7 +346,7 @@ all.changed_cluster = {
     local leader = on:leader()
     reconnect(on)
     on:reach(on.m)
-    return not setup.has(known, leader) and stage.await(E, function() return on.m.leader == leader end)
+    return not kit.has(known, leader) and kit.await(E, function() return on.m.leader == leader end)
   end,
 }
 
@@ -379,11 +356,11 @@ all.failover = {
   state = "a member took over all kinds of state from a leader that had crashed", voters = 3,
   run = function(on, change)
     change()
-    local leader = setup.others(on.voters, on.m)[1]
+    local leader = kit.others(on.voters, on.m)[1]
     if on:leader() ~= on.m then leader = on:leader() end
     on:lead(leader)
 
-    local behind = setup.others(on.voters, on.m, leader)
+    local behind = kit.others(on.voters, on.m, leader)
     for i = 1, (#on.voters - 1) // 2 do on.c:isolate(behind[i]) end -- Those members cannot win.
     on:reach(on.m):delete("absent")
     for _, m in ipairs(IS_ETCD and behind or {}) do on.c:reset(m) end -- TCP would otherwise deliver that entry.
@@ -402,9 +379,9 @@ all.end_of_leadership = {
     change()
     on:lead(on.m)
     on:begin_transition()
-    on:lead(choose(setup.others(on.voters, on.m)))
+    on:lead(choose(kit.others(on.voters, on.m)))
     on.follows = true
-    return stage.await(E, function() return on.m.role == "follower" end)
+    return kit.await(E, function() return on.m.role == "follower" end)
   end,
 }
 
@@ -447,9 +424,7 @@ end
 -- The other members are lost for good, and the member has all that they had.
 ---@param on swarm.path_state
 local function lose_cluster(on)
-  for _, m in ipairs(on.c:members { removed = true }) do
-    if m.alive then m:crash() end
-  end
+  kit.crash(on.c:members { removed = true })
   on:forget_clients(on.c:members { removed = true })
   on.voters, on.is_new_member, on.keeper = { on.m }, true, on.keeper == on.m and on.m or nil
   if on.data.members then on.data.members.absent = nil end
@@ -460,7 +435,7 @@ end
 local function force(on)
   stop_writes(on)
   sleep(200*ms) -- etcd keeps only the entries that it knew to be committed.
-  local lost = setup.others(on.voters, on.m)
+  local lost = kit.others(on.voters, on.m)
   lose_cluster(on)
   for _, m in ipairs(lost) do m:wipe() end
   return on:must("a forced new cluster", on.c, "force_new_cluster", on.m)
@@ -513,7 +488,7 @@ local function replace(on, options)
   local old, own, has_snapshot = on.m, on.data.members or {}, false
   on:choose_operator()
   members.remove_absent(on, own)
-  if on:leader() == old then on:lead(setup.others(on.voters, old)[1]) end
+  if on:leader() == old then on:lead(kit.others(on.voters, old)[1]) end
   if random(2) == 1 then old:crash() end
   members.remove(on, old)
   if old.exit == "crashed" then old:restart { initial_corrupt_check = false } end

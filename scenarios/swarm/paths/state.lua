@@ -5,7 +5,7 @@
 
 local api = require "etcd.api"
 local dimensions = require "dimensions"
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 
 local PATIENCE = 30*s
 
@@ -136,7 +136,7 @@ end
 
 ---@param m? faultline.member default: any voter that can serve
 function state:choose_operator(m)
-  self.via, self.has_failed = m or choose(setup.others(self.voters, self.absentee)), false
+  self.via, self.has_failed = m or choose(kit.others(self.voters, self.absentee)), false
   self.root = self:reach(self.via)
 end
 
@@ -144,7 +144,7 @@ end
 ---@return faultline.member?
 function state:find_leader()
   local leader
-  for _, m in ipairs(setup.others(self.voters, self.absentee)) do
+  for _, m in ipairs(kit.others(self.voters, self.absentee)) do
     if m.role == "leader" and not (leader and leader.term > m.term) then leader = m end
   end
   return leader
@@ -160,7 +160,7 @@ end
 ---@param may_lose_peer? boolean
 function state:begin_transition(may_lose_peer)
   if not self.is_in_transition then return end
-  local bystanders = may_lose_peer and setup.others(self.voters, self.m, self:find_leader()) or {}
+  local bystanders = may_lose_peer and kit.others(self.voters, self.m, self:find_leader()) or {}
   self.dimensions:begin_transition(self.m, self.voters, bystanders)
 end
 

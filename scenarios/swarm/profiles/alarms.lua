@@ -1,8 +1,9 @@
 -- Alarm profiles: raising, replicating, enforcing and clearing the quota and corruption alarms.
 
+local kit = require "toolkit"
 local setup = require "sequences.setup"
 
-local alarms = { full = { members = { 1, 5 } }, odd = { members = { 3, 5 } } }
+local all = {} ---@type table<string, swarm.profile>
 
 -- Every form of write must count against the quota.
 local write_forms = {
@@ -45,16 +46,13 @@ local function fill(cli, quota)
 end
 
 ---@param c faultline.cluster
----@param world swarm.config
-local function restart_some(c, world)
+local function restart_some(c)
   for _ = 1, random(0, 3) do
     local m = choose(c:members())
     if m.alive then m:crash() else m:restart() end
-    sleep(random(0.0, 2.0) * world.cluster.election)
+    sleep(random(0.0, 2.0) * E)
   end
-  for _, m in ipairs(c:members()) do
-    if not m.alive then m:restart() end
-  end
+  kit.start(c:members())
 end
 
 -- Deletes must work during the alarm, also inside a transaction.
@@ -101,7 +99,7 @@ end
 ---@param count integer
 local function free_space_without(c, late, count)
   late:crash()
-  local cli = c:client { endpoints = setup.others(c:members(), late), timeout = 5*s }
+  local cli = c:client { endpoints = kit.others(c:members(), late), timeout = 5*s }
   free_space(c, cli, late)
   for i = 1, 2 * count do cli:put("room", tostring(i)) end
   sleep(1*s)
@@ -114,19 +112,14 @@ local function free_space_without(c, late, count)
   end, { within = 60*s, every = 100*ms })
 end
 
----@param world swarm.config
----@return boolean
-function alarms.full.suits(world)
-  return offers("model") and world.cluster.max_request > 8*KiB
-end
+all.quota_alarm = {
+  members = { 1, 5 }, needs = "model",
+  suits = function(world) return world.cluster.max_request > 8*KiB end,
+  shape = function(world) world.cluster.quota = choose { 64, 128, 256 } * KiB end,
+}
 
----@param world swarm.config
-function alarms.full.shape(world) world.cluster.quota = choose { 64, 128, 256 } * KiB end
-
----@param c faultline.cluster
----@param world swarm.config
-function alarms.full.run(c, world)
-  local within = { within = 30 * world.cluster.election + 30*s }
+function all.quota_alarm.run(c, world)
+  local within = setup.patience()
   for _ = 1, random(2) do
     local leader = c:await_leader(within)
     local cli, m = c:client { timeout = 5*s }, choose(c:members())
@@ -141,7 +134,7 @@ function alarms.full.run(c, world)
       sleep(1*s)
     end
     c:heal()
-    restart_some(c, world)
+    restart_some(c)
     c:await_leader(within)
     eventually(function() -- A leader change can drop the alarm proposal; the next write raises it again.
       cli:put("full/0", ("v"):rep(world.cluster.quota // 100 + 1000))
@@ -158,24 +151,24 @@ function alarms.full.run(c, world)
   end
 end
 
+all.corruption_alarm = {
+  members = { 3, 5 }, needs = "model",
+  tolerance = "lossy", -- One member lacks the writes between two backups.
+  -- The members must detect the deliberate divergence before a checker reports it.
+  checks = { store = false, history = false, durability = false, watch = false, progress = false },
+  shape = function(world)
+    local is_compacted = random(2) == 1 -- Use either the compaction hash check or the periodic check.
+    world.cluster.learners, world.cluster.corrupt_check = 0, not is_compacted and 500*ms or nil
+    world.cluster.initial_corrupt_check, world.cluster.compact_hash_check = false, is_compacted and 500*ms or nil
+    world.cluster.compact_period = nil -- Automatic compaction would fail on the divergent member alone.
+    -- Avoid snapshots, which could copy the divergent store to another member.
+    world.cluster.snapshot_entries, world.cluster.catchup_entries = 10000, 5000
+  end,
+}
+
 -- One member is restored from an older backup, a divergence that the log does not reveal.
----@return boolean
-function alarms.odd.suits() return offers("model") and offers("change") end
-
----@param world swarm.config
-function alarms.odd.shape(world)
-  local is_compacted = random(2) == 1 -- Use either the compaction hash check or the periodic check.
-  world.cluster.learners, world.cluster.corrupt_check = 0, not is_compacted and 500*ms or nil
-  world.cluster.initial_corrupt_check, world.cluster.compact_hash_check = false, is_compacted and 500*ms or nil
-  world.cluster.compact_period = nil -- Automatic compaction would fail on the divergent member alone.
-  -- Avoid snapshots, which could copy the divergent store to another member.
-  world.cluster.snapshot_entries, world.cluster.catchup_entries = 10000, 5000
-end
-
----@param c faultline.cluster
----@param world swarm.config
-function alarms.odd.run(c, world)
-  local E, cli = world.cluster.election, c:client { timeout = 5*s }
+function all.corruption_alarm.run(c, world)
+  local cli = c:client { timeout = 5*s }
   local function write(count)
     for i = 1, count do
       eventually(function() return (cli:put("odd/" .. random(9), tostring(i))) end, { within = 60*s, every = 100*ms })
@@ -209,14 +202,11 @@ function alarms.odd.run(c, world)
     expect(alarm.id == divergent.member_id or not alarm.id:find("[^0]"), "the alarm names only the divergent member")
   end
   expect_refused(c, "corrupt cluster")
-  eventually(function()
-    local done, err = c:remove_member(divergent)
-    return done or err.code == "member not found" -- An earlier attempt succeeded, but its response was lost.
-  end, { within = 60*s + 30 * E, every = 100*ms })
+  setup.remove_member(c, divergent)
   eventually(function() return not divergent.alive end, { within = 60*s })
   divergent:wipe()
   eventually(function() return cli:disarm() and cli:put("more", "y") end, { within = 60*s, every = 500*ms })
   c:add_member { on = divergent }
 end
 
-return alarms
+return all

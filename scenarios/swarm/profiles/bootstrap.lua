@@ -3,9 +3,9 @@
 
 local clients = require "clients"
 local faults = require "faults"
-local sides = require "sides"
+local kit = require "toolkit"
 
-local bootstrap = { members = { 3, 5 } }
+local all = {} ---@type table<string, swarm.profile>
 
 local steps = { "configured", "probed", "ids", "log", "raft", "size", "registered", "complete" }
 local writes = {
@@ -19,8 +19,7 @@ local function crash_before_first_write(m)
   m:disk { stall = 20*s }
   sleep(random(2.0, 10.0))
   if m.alive then
-    m:crash()
-    m:restart()
+    kit.restart { m }
     sleep(1*s)
   end
 end
@@ -47,9 +46,7 @@ local function inject_faults(c)
   end
   if random(3) == 1 then -- Drop one member's outgoing messages.
     local m = choose(c:members())
-    for _, other in ipairs(c:members()) do
-      if other ~= m then c:cut(m, other) end
-    end
+    for _, other in ipairs(kit.others(c:members(), m)) do c:cut(m, other) end
   end
   return function()
     is_over = true
@@ -68,14 +65,6 @@ local function choose_method(name)
   end
 end
 
--- Restart crashed members, but not those that were never started.
----@param members faultline.member[]
-local function revive(members)
-  for _, m in ipairs(members) do
-    if not m.alive and (m.exit == "crashed" or m.exit == "powered off") then m:restart() end
-  end
-end
-
 ---@param c faultline.cluster
 ---@param members faultline.member[]
 ---@param options_for fun(m: faultline.member): faultline.bootstrap_options
@@ -90,11 +79,11 @@ local function start_members(c, members, options_for)
   -- c:leader() is unreliable here: a member of the abandoned cluster may have a higher term.
   local cli, over = c:client { endpoints = members, timeout = 2*s }, now() + 5*min
   repeat
-    revive(members)
+    kit.revive(members)
     sleep(100*ms)
   until cli:put("begun", "x") or now() > over -- Discovery retries back off from 2 s to 256 s.
   expect(now() < over, "bootstrap completes")
-  revive(members)
+  kit.revive(members)
   for _, m in ipairs(members) do
     local exit = m.exit or ""
     expect(not exit:find("has already been bootstrapped", 1, true), "an interrupted bootstrap can be retried")
@@ -111,15 +100,10 @@ local function abandon_bootstrap(c)
   if random(2) == 1 and members_for_quorums(#peers) == #peers then
     options_for = function(m) return { only = { m }, token = "begun", member = { [m.id] = { peers = peers } } } end
   end
-  for i = 1, random(#sides.bare_quorum(c, order) - 1) do c:bootstrap(options_for(order[i])) end
+  for i = 1, random(#kit.bare_quorum(c, order) - 1) do c:bootstrap(options_for(order[i])) end
   sleep(random(0.0, 8.0))
   local left = random(3) > 1 and order[1].alive and order[1] or nil
-  for _, m in ipairs(order) do
-    if m ~= left and m.alive then
-      m:crash()
-      m:wipe()
-    end
-  end
+  kit.wipe(kit.filter(order, function(m) return m ~= left and m.alive end))
   return left
 end
 
@@ -129,13 +113,11 @@ end
 ---@param prober faultline.client
 local function wipe_and_rejoin(c, options_for, prober)
   local m, listed = choose(c:followers()), prober:members()
-  local is_known = false
-  for _, member in ipairs(listed or {}) do is_known = is_known or (member.id == m.member_id and member.name ~= "") end
-  if not is_known then return end
+  local function is_own(member) return member.id == m.member_id and member.name ~= "" end
+  if #kit.filter(listed or {}, is_own) == 0 then return end
   c:network { latency = 1*ms, loss = 0, corrupt = 0, reorder = 0 }
   c:await_applied(c:leader().commit, { within = 20*s }) -- Every peer must know that m has started.
-  m:crash()
-  m:wipe()
+  kit.wipe { m }
   c:bootstrap(options_for(m))
   eventually(function() return not m.alive end, { within = 30*s })
   expect(m.exit:find("has already been bootstrapped", 1, true), "a wiped member cannot bootstrap again")
@@ -148,16 +130,13 @@ end
 ---@param c faultline.cluster
 ---@param world swarm.config
 local function oversubscribe(c, world)
-  local size, refused, members = #c - random(1, #c // 2), {}, {}
-  c:network { latency = { 0, world.cluster.election / 20 }, loss = 0, corrupt = 0 }
+  local size, refused, members = #c - random(1, #c // 2), nil, nil
+  c:network { latency = { 0, E / 20 }, loss = 0, corrupt = 0 }
   c:declare { intends = { "refused_start" } }
   c:bootstrap { discovery = "crowded", size = size }
   eventually(function()
-    refused, members = {}, {}
-    for _, m in ipairs(c:members()) do
-      local list = m.alive and members or refused
-      list[#list + 1] = m
-    end
+    members = kit.running(c)
+    refused = kit.others(c:members(), table.unpack(members))
     return #members <= size
   end, { within = 5*min, every = 100*ms })
   for _, m in ipairs(refused) do
@@ -170,25 +149,19 @@ local function oversubscribe(c, world)
   c:add_member { on = choose(refused) }
 end
 
----@return boolean
-function bootstrap.suits() return offers("model") end
+all.bootstrap = {
+  members = { 3, 5 }, needs = "model",
+  -- Prefer asynchronous storage: otherwise a member sends nothing while its disk is stalled.
+  shape = function(world)
+    world.cluster.start, world.cluster.learners, world.cluster.backoff = "none", 0, 1
+    world.cluster.async_storage = world.cluster.async_storage or random(3) > 1
+  end,
+}
 
--- Prefer asynchronous storage: otherwise a member sends nothing while its disk is stalled.
----@param world swarm.config
-function bootstrap.shape(world)
-  world.cluster.start, world.cluster.learners, world.cluster.backoff = "none", 0, 1
-  world.cluster.async_storage = world.cluster.async_storage or random(3) > 1
-end
-
----@param c faultline.cluster
----@param world swarm.config
-function bootstrap.run(c, world)
-  if random(5) == 1 and offers("change") then return oversubscribe(c, world) end
+function all.bootstrap.run(c, world)
+  if random(5) == 1 then return oversubscribe(c, world) end
   local left = random(3) == 1 and abandon_bootstrap(c) or nil
-  local members, options_for = {}, choose_method("begun")
-  for _, m in ipairs(c:members()) do
-    if m ~= left then members[#members + 1] = m end
-  end
+  local members, options_for = kit.others(c:members(), left), choose_method("begun")
   -- Discovery would wait for the leftover member forever.
   if left then options_for = function(m) return { only = { m }, token = "begun" } end end
   start_members(c, members, options_for)
@@ -199,26 +172,20 @@ function bootstrap.run(c, world)
     end
     expect(is_apart, "the leftover member stays outside the new cluster")
     sleep(random(0.0, 5.0))
-    if left.alive then left:crash() end
-    left:wipe()
+    kit.wipe { left }
     c:bootstrap(options_for(left))
     c:await_healthy { within = 60*s }
   end
-  local swarm = faults.begin(c, world, {})
+  local swarm = faults.begin(c, world)
   c:await_healthy { within = 60*s }
-  if random(2) == 1 and offers("change") then
+  if random(2) == 1 then
     wipe_and_rejoin(c, options_for, c:client { timeout = 5*s })
     c:network(world.network)
     swarm.moves = 1
   end
   clients.employ(swarm)
-  local stop = now() + random(0.0, 5.0)
-  while now() < stop do
-    sleep(world.pace * random())
-    faults.strike(swarm)
-  end
-  swarm.is_over = true
-  faults.heal(swarm)
+  swarm:strike_for(random(0.0, 5.0), world.pace)
+  swarm:finish()
 end
 
-return bootstrap
+return all

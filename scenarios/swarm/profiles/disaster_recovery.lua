@@ -3,9 +3,9 @@
 
 local clients = require "clients"
 local faults = require "faults"
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 
-local disaster = { members = { 1, 5 } }
+local all = {} ---@type table<string, swarm.profile>
 
 -- Create leased, overwritten and deleted keys.
 ---@param cli faultline.client
@@ -24,10 +24,10 @@ end
 ---@param revision integer
 ---@return string?
 local function contents(cli, revision)
-  local all = cli:range("", "\0", { rev = revision })
-  if not all then return nil end
+  local records = cli:range("", "\0", { rev = revision })
+  if not records then return nil end
   local lines = {}
-  for i, r in ipairs(all) do
+  for i, r in ipairs(records) do
     lines[i] = table.concat({ r.key, r.value, r.create_revision, r.mod_revision, r.version }, " ")
   end
   return table.concat(lines, "\n")
@@ -43,16 +43,6 @@ local function replace(c)
     eventually(function() return not m.alive end, { within = 1*min })
     c:add_member {}
     return m
-  end
-end
-
----@param swarm swarm.state
----@param length number
-local function inject_for(swarm, length)
-  local stop = now() + length
-  while now() < stop do
-    sleep(swarm.world.pace * random())
-    faults.strike(swarm)
   end
 end
 
@@ -182,7 +172,7 @@ local function force(c, survivors, ids)
   local cli = c:client { endpoints = { best }, timeout = 5*s }
   eventually(function() return (cli:put("rescued", "x")) end, { within = 60*s })
   for _, m in ipairs(cli:members()) do -- A pending operator task may have added a member.
-    expect(m.id == best.member_id or not setup.has(ids, m.id), "the other old members are removed")
+    expect(m.id == best.member_id or not kit.has(ids, m.id), "the other old members are removed")
   end
   return { best }
 end
@@ -204,40 +194,38 @@ local function crash_recovered(c, members)
   eventually(function() return cli:get("rescued") == "x" end, { within = 60*s, every = 100*ms })
 end
 
----@return boolean
-function disaster.suits() return offers("model") and offers("change") end
+all.disaster_recovery = { members = { 1, 5 }, needs = "model" }
 
----@param c faultline.cluster
----@param world swarm.config
-function disaster.run(c, world)
-  local swarm = faults.begin(c, world, {})
+-- The writes after the backup, or after the survivor's commit index, are lost.
+function all.disaster_recovery.run(c, world)
+  local swarm = faults.begin(c, world)
   local cli = c:client { timeout = 5*s }
   eventually(function() return (cli:put("kept/1", "first")) end, { within = 60*s, every = 100*ms })
   populate(cli)
-  local is_replaced = offers("change") and world.cluster.members > 2 and random(3) == 1
+  local is_replaced = world.cluster.members > 2 and random(3) == 1
   local gone = is_replaced and replace(c)
   clients.employ(swarm)
-  if random(3) > 1 then inject_for(swarm, random(0.0, 5.0)) end
+  if random(3) > 1 then swarm:strike_for(random(0.0, 5.0), world.pace) end
   local backup
   eventually(function()
     local m = c[random(world.cluster.members)] -- Later machines may not have joined yet.
     backup = m ~= gone and c:backup(m)
-    if not backup then faults.heal(swarm) end -- The member may be down.
+    if not backup then swarm:heal() end -- The member may be down.
     return backup
   end, { within = 3*min, every = 500*ms })
   local known
   if random(3) > 1 then
-    faults.heal(swarm)
+    swarm:heal()
     known = contents(cli, backup.revision)
   end
   swarm.is_over, swarm.is_drill = true, true -- Stop operator tasks from injecting faults.
   swarm.load:stop()
-  faults.heal(swarm)
+  swarm:heal()
   sleep(random(0.0, 3.0))
   if random(2) == 1 then restore_damaged(c, backup) end
-  if offers("joint") and random(4) == 1 then
+  if random(4) == 1 then
     interrupt(c)
-  elseif offers("joint") and choose_evenly("a change before the disaster", { true, false }) then
+  elseif choose_evenly("a change before the disaster", { true, false }) then
     c:change_members { learners = 1, start = false } -- A forced cluster must replay this joint change.
   end
   local ids = {}
@@ -249,4 +237,4 @@ function disaster.run(c, world)
   crash_recovered(c, members or restore(c, backup, known, #survivors == 0))
 end
 
-return disaster
+return all

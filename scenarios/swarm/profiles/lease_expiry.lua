@@ -1,6 +1,8 @@
 -- Lease profiles: long leases that are checkpointed across leader changes, and mass expiry.
 
-local lease_expiry = { long = { members = { 2, 5 } }, crowd = { members = { 1, 5 } } }
+local setup = require "sequences.setup"
+
+local all = {} ---@type table<string, swarm.profile>
 
 ---@param c faultline.cluster
 local function change_leader(c)
@@ -16,20 +18,15 @@ local function change_leader(c)
   end
 end
 
--- Checkpoints are minutes apart, so frequent heartbeats would make the run too expensive.
----@param world swarm.config
----@return boolean
-function lease_expiry.long.suits(world) return offers("transfer") and world.cluster.heartbeat >= 100*ms end
+all.lease_checkpoints = {
+  members = { 2, 5 }, needs = "transfer", limit = 3*hour,
+  -- Checkpoints are minutes apart, so frequent heartbeats would make the run too expensive.
+  suits = function(world) return world.cluster.heartbeat >= 100*ms end,
+  shape = function(world) world.cluster.lease_checkpoint, world.cluster.lease_checkpoint_interval = true, nil end,
+}
 
----@param world swarm.config
-function lease_expiry.long.shape(world)
-  world.cluster.lease_checkpoint, world.cluster.lease_checkpoint_interval = true, nil
-end
-
----@param c faultline.cluster
----@param world swarm.config
-function lease_expiry.long.run(c, world)
-  local within, leases = { within = 30 * world.cluster.election + 30*s }, {}
+function all.lease_checkpoints.run(c, world)
+  local within, leases = setup.patience(), {}
   c:await_leader(within)
   local cli = c:client { timeout = 10*s }
   for i = 1, random(2, 5) do
@@ -53,19 +50,15 @@ function lease_expiry.long.run(c, world)
   sleep(random(0, 1000) * s)
 end
 
----@param world swarm.config
----@return boolean
-function lease_expiry.crowd.suits(world)
-  return world.network.bandwidth == 0 and world.cluster.max_message > 512
-end
+all.mass_expiry = {
+  members = { 1, 5 },
+  suits = function(world) return world.network.bandwidth == 0 and world.cluster.max_message > 512 end,
+}
 
 -- A new leader must spread out the expiry of thousands of leases, or their revocations delay all other writes.
----@param c faultline.cluster
----@param world swarm.config
-function lease_expiry.crowd.run(c, world)
-  local E, count = world.cluster.election, random(4500, 6000)
-  c:network { latency = { E / 2000, E / 400 }, loss = 0, duplicate = 0, reorder = 0, corrupt = 0 }
-  c:await_healthy { within = 30 * E + 30*s }
+function all.mass_expiry.run(c, world)
+  local count = random(4500, 6000)
+  setup.await_calm(c)
   local calls, cli = {}, c:client { timeout = 10*s }
   for i = 1, count do
     calls[i] = cli:async("grant", 60)
@@ -74,11 +67,11 @@ function lease_expiry.crowd.run(c, world)
   local granted = 0
   for i = 1, count do granted = granted + (calls[i]:await() and 1 or 0) end
   change_leader(c)
-  c:await_leader { within = 30 * E + 30*s }
+  c:await_leader(setup.patience())
   local first, last = nil, 0
   at("apply Revoke", {}, function() first, last = first or now(), now() end)
   sleep(80*s + 2 * E)
   expect(first and last - first >= (granted - 1000) / 750, "mass lease expiry is spread out")
 end
 
-return lease_expiry
+return all

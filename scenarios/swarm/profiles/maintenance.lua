@@ -1,16 +1,12 @@
 -- Maintenance profile: operator actions on a healthy cluster whose links duplicate and reorder but never drop.
 -- Each must cause minimal disruption or fail with the right error.
 
-local maintenance = { members = { 2, 5 } }
+local setup = require "sequences.setup"
 
----@param world swarm.config
----@return { within: number }
-local function within(world) return { within = 30 * world.cluster.election + 30*s } end
+local all = {} ---@type table<string, swarm.profile>
 
----@param world swarm.config
 ---@return faultline.network_options
-local function reordering_network(world)
-  local E = world.cluster.election
+local function reordering_network()
   return { latency = { E / 2000, E / 400 }, loss = 0, duplicate = 0.5, reorder = 0.5, corrupt = 0 }
 end
 
@@ -30,23 +26,22 @@ local function transfer(c, world)
     c:link(leader, to, { loss = 1 })
     for i = 1, random(5) do cli:async("put", "upkeep/" .. i, "x") end
     sleep(random() * world.cluster.heartbeat)
-    c:link(leader, to, reordering_network(world))
+    c:link(leader, to, reordering_network())
   end
   c:move_leader(to)
-  c:await_leader(within(world))
+  c:await_leader(setup.patience())
   expect(c:leader().term <= term + 1, "a transfer causes at most one election")
   for _, m in ipairs(away) do m:restart() end
 end
 
 -- A write sent to a leaderless member must wait for the next leader.
 ---@param c faultline.cluster
----@param world swarm.config
-local function write_during_election(c, world)
+local function write_during_election(c)
   local leader, m = c:leader(), choose(c:followers())
   local cli = c:client { endpoints = m, timeout = 30*s }
   cli:put("upkeep/1", "x") -- Establish the connection.
   leader:crash()
-  eventually(function() return m.leader ~= leader end, { within = 30 * world.cluster.election, every = 1*ms })
+  eventually(function() return m.leader ~= leader end, { within = 30 * E, every = 1*ms })
   local asked, done = now(), cli:put("upkeep/2", "x")
   expect(done or now() - asked > 5*s, "a write waits for the next leader")
   leader:restart()
@@ -62,6 +57,15 @@ local function remove_wrong_member(c)
   local _, err = c:remove_member(followers[2])
   expect(not err or err.code ~= "not enough started members", "a crashed member still counts as started")
   followers[1]:restart()
+end
+
+---@type fun(c: faultline.cluster, count: integer)
+local function remove_followers(c, count)
+  for _ = 1, count do
+    local gone = choose(c:followers())
+    eventually(function() return (c:remove_member(gone)) end, { within = 1*min, every = 100*ms })
+    eventually(function() return not gone.alive end, { within = 1*min })
+  end
 end
 
 -- Remove followers one by one while reading from the leader.
@@ -80,11 +84,7 @@ local function shrink(c)
       readers = readers - 1
     end)
   end
-  for _ = 1, random(#c:followers()) do
-    local gone = choose(c:followers())
-    eventually(function() return (c:remove_member(gone)) end, { within = 1*min, every = 100*ms })
-    eventually(function() return not gone.alive end, { within = 1*min })
-  end
+  remove_followers(c, random(#c:followers()))
   is_over = true
   eventually(function() return readers == 0 end, { within = 10*s })
   expect(slowest < 400*ms, "no read waits for a removed member")
@@ -110,46 +110,40 @@ end
 
 -- A stopping leader must promptly transfer leadership to a member that can take over.
 ---@param c faultline.cluster
----@param world swarm.config
-local function stop_leader(c, world)
+local function stop_leader(c)
   if #c:followers() < 2 then return end
-  if c:add_member { learner = true } then c:await_applied(c:leader().commit, within(world)) end
-  local old, late, kind = c:await_leader(within(world)), choose(c:followers()), random(3)
+  if c:add_member { learner = true } then c:await_applied(c:leader().commit, setup.patience()) end
+  local old, late, kind = c:await_leader(setup.patience()), choose(c:followers()), random(3)
   if kind == 1 then -- One follower is up to date but down.
-    c:await_applied(old.commit, within(world))
+    c:await_applied(old.commit, setup.patience())
     late:crash()
-    sleep(2 * world.cluster.election) -- Let its last messages arrive.
+    sleep(2 * E) -- Let its last messages arrive.
   elseif kind == 2 then -- One follower is too distant to take over in time.
-    c:link(old, late, { latency = world.cluster.election })
+    c:link(old, late, { latency = E })
     local cli = c:client { endpoints = old, timeout = 5*s }
     for i = 1, 3 do cli:async("put", "upkeep/" .. i, "x") end
-    sleep(world.cluster.election / 4)
+    sleep(E / 4)
   end
   local asked = now()
   old:stop()
   eventually(function() return not old.alive end, { within = 30*s, every = 1*ms })
-  expect(now() - asked < world.cluster.election + 1*s, "a stopping leader transfers leadership promptly")
+  expect(now() - asked < E + 1*s, "a stopping leader transfers leadership promptly")
   if not late.alive then late:restart() end
-  expect(c:await_leader(within(world)) ~= old, "another member becomes leader")
-  c:link(old, late, reordering_network(world))
+  expect(c:await_leader(setup.patience()) ~= old, "another member becomes leader")
+  c:link(old, late, reordering_network())
   old:restart()
 end
 
 -- A cluster of any size must accept a new member and promote a learner that has caught up.
 ---@param c faultline.cluster
----@param world swarm.config
-local function grow(c, world)
-  for _ = 1, random(0, #c:followers()) do
-    local gone = choose(c:followers())
-    eventually(function() return (c:remove_member(gone)) end, { within = 1*min, every = 100*ms })
-    eventually(function() return not gone.alive end, { within = 1*min })
-  end
+local function grow(c)
+  remove_followers(c, random(0, #c:followers()))
   local m, why = c:add_member { learner = random(2) == 1 }
   expect(m or why.code == "timeout", "a member can be added")
   if not m then return end
-  c:await_applied(c:leader().commit, { on = m, within = within(world).within })
+  c:await_applied(c:leader().commit, { on = m, within = setup.patience().within })
   if m.role ~= "learner" then return end
-  if random(2) == 1 and offers("model") then c:update_member(m) end -- The update must not change its role.
+  if random(2) == 1 then c:update_member(m) end -- The update must not change its role.
   sleep(6*s) -- Wait until it counts as healthy.
   local done, err = c:promote(m)
   expect(done or err.code == "timeout", "a learner that has caught up is promoted")
@@ -172,27 +166,22 @@ local function idle_watch(c, world)
   watch:cancel()
 end
 
----@param world swarm.config
----@return boolean
-function maintenance.suits(world)
-  return offers("model") and offers("change") and world.cluster.election <= 1*s
-end
+all.maintenance = {
+  members = { 2, 5 }, needs = "model",
+  suits = function(world) return world.cluster.election <= 1*s end,
+  shape = function(world) world.cluster.learners, world.cluster.backoff = 0, 1 end,
+}
 
----@param world swarm.config
-function maintenance.shape(world) world.cluster.learners, world.cluster.backoff = 0, 1 end
-
----@param c faultline.cluster
----@param world swarm.config
-function maintenance.run(c, world)
-  c:network(reordering_network(world))
-  c:await_healthy(within(world))
+function all.maintenance.run(c, world)
+  c:network(reordering_network())
+  c:await_healthy(setup.patience())
   for _ = 1, random(2, 6) do
     local is_enough = #c:followers() > 1
-    if is_enough and random(4) == 1 then write_during_election(c, world) else transfer(c, world) end
-    c:await_healthy(within(world))
+    if is_enough and random(4) == 1 then write_during_election(c) else transfer(c, world) end
+    c:await_healthy(setup.patience())
   end
   sleep(6*s) -- Membership changes need members that have published themselves and been connected for 5 s.
   choose { remove_wrong_member, shrink, promote_too_early, stop_leader, grow, idle_watch }(c, world)
 end
 
-return maintenance
+return all

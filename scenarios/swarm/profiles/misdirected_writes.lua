@@ -1,24 +1,17 @@
 -- Profile: one disk misdirects writes for a while. Records synced afterwards let the member detect the damage at
 -- its next start, and the other members keep serving.
 
-local misdirected = { members = { 3, 5 } }
+local setup = require "sequences.setup"
 
----@return boolean
-function misdirected.suits() return offers("model") end
+local all = {} ---@type table<string, swarm.profile>
 
----@param world swarm.config
-function misdirected.shape(world) world.cluster.learners, world.cluster.backoff = 0, 1 end
+all.misdirected_writes = {
+  members = { 3, 5 }, needs = "model",
+  shape = function(world) world.cluster.learners, world.cluster.backoff = 0, 1 end,
+}
 
----@param world swarm.config
----@return { within: number }
-local function within(world) return { within = 30 * world.cluster.election + 30*s } end
-
----@param c faultline.cluster
----@param world swarm.config
-function misdirected.run(c, world)
-  local E = world.cluster.election
-  c:network { latency = { E / 2000, E / 400 }, loss = 0, duplicate = 0, reorder = 0, corrupt = 0 }
-  c:await_healthy(within(world))
+function all.misdirected_writes.run(c, world)
+  setup.await_calm(c)
   local load = c:load { clients = 3, rate = 100, mix = { put = 4, get = 2, delete = 1, txn = 1 }, keys = 10 }
   local victim = choose(c:members())
   sleep(random(0.0, 2.0))
@@ -37,9 +30,9 @@ function misdirected.run(c, world)
       sleep(random(0.0, 3.0) * E)
       other:restart()
     end
-    c:await_leader(within(world))
+    c:await_leader(setup.patience())
   end
   load:stop()
 end
 
-return misdirected
+return all

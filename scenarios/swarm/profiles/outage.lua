@@ -1,9 +1,12 @@
 -- Profile: one member at a time is down. Clients with other endpoints must keep reading and renewing, and an
 -- isolated leader must step down in time.
 
+local kit = require "toolkit"
+local setup = require "sequences.setup"
+
 ---@alias swarm.outages { is_over: boolean, is_away: boolean, outages: integer }
 
-local outage = { members = { 3, 5 } }
+local all = {} ---@type table<string, swarm.profile>
 
 -- A request may fail if it overlaps two outages. Returns a function that tests for this.
 ---@param swarm swarm.outages
@@ -78,25 +81,15 @@ local function isolate_endpoint(c)
   c:heal()
 end
 
-local outage_kinds = {
-  function(m) m:crash() return m.restart end,
-  function(m) m:power_off() return m.restart end,
-  function(m) m:pause() return m.resume end,
+all.rolling_outage = {
+  members = { 3, 5 },
+  suits = function(world) return world.cluster.election <= 1*s end,
+  shape = function(world) world.cluster.learners, world.cluster.member = 0, nil end,
 }
 
----@param world swarm.config
----@return boolean
-function outage.suits(world) return world.cluster.election <= 1*s end
-
----@param world swarm.config
-function outage.shape(world) world.cluster.learners, world.cluster.member = 0, nil end
-
----@param c faultline.cluster
----@param world swarm.config
-function outage.run(c, world)
-  local E, swarm = world.cluster.election, { is_over = false, is_away = false, outages = 0 }
-  c:network { latency = { E / 2000, E / 400 }, loss = 0, duplicate = 0, reorder = 0, corrupt = 0 }
-  c:await_healthy { within = 30 * E + 30*s }
+function all.rolling_outage.run(c, world)
+  local swarm = { is_over = false, is_away = false, outages = 0 }
+  setup.await_calm(c)
   local load = c:load(world.work)
   for _ = 1, random(2, 4) do -- The deadline leaves time for a ping to detect a dead connection.
     spawn(keep_reading, swarm, c:client { timeout = 15*s, keepalive = { every = 10*s, timeout = 1*s } })
@@ -109,28 +102,27 @@ function outage.run(c, world)
     sleep(random(0.0, 2.0))
     local m = choose(c:followers())
     swarm.is_away, swarm.outages = true, swarm.outages + 1
-    local back = choose(outage_kinds)(m)
+    local absence = c:inject(choose { "crash", "power_off", "pause" }, { on = m })
     sleep(random(0.0, choose { 5.0, 30.0 }))
-    back(m)
+    absence:undo()
     swarm.is_away = false
-    c:await_healthy { within = 30 * E + 30*s }
+    c:await_healthy(setup.patience())
   end
   swarm.is_over = true
   load:stop()
   swarm.outages = swarm.outages + 2 -- Requests still in flight may overlap the faults below.
   if random(2) == 1 then
     isolate_endpoint(c)
-    c:await_healthy { within = 30 * E + 30*s }
+    c:await_healthy(setup.patience())
   end
   if random(2) == 1 then -- A member that restarts in isolation cannot know whether it was removed.
     local m = choose(c:followers())
     c:isolate(m)
-    m:crash()
-    m:restart()
+    kit.restart { m }
     local value = c:client { endpoints = m, timeout = 2*s }:get("outage", { serializable = true })
     expect(value == false, "a member restarted in isolation serves no reads")
     c:heal()
-    c:await_healthy { within = 30 * E + 30*s }
+    c:await_healthy(setup.patience())
   end
   if not world.cluster.check_quorum then return end
   local leader = c:leader()
@@ -148,4 +140,4 @@ function outage.run(c, world)
   c:heal()
 end
 
-return outage
+return all

@@ -3,24 +3,16 @@
 
 local audits = require "audits"
 local choices = require "choices"
-local lease_expiry = require "profiles.lease_expiry"
-local alarms = require "profiles.alarms"
-local misdirected = require "profiles.misdirected_writes"
 local clients = require "clients"
-local sequences = require "sequences.runner"
 local faults = require "faults"
-local bootstrap = require "profiles.bootstrap"
-local operators = require "profiles.operators"
-local outage = require "profiles.outage"
-local disaster = require "profiles.disaster_recovery"
-local slow = require "profiles.slow_components"
-local maintenance = require "profiles.maintenance"
+local sequences = require "sequences.runner"
 
 local profiles = {}
 
 ---@class swarm.profile
 ---@field members integer[] smallest and largest cluster size
----@field suits fun(world: swarm.config): boolean whether the configuration meets its preconditions
+---@field needs? string a capability
+---@field suits? fun(world: swarm.config): boolean whether the configuration meets its preconditions
 ---@field shape? fun(world: swarm.config) adjusts the configuration
 ---@field run fun(c: faultline.cluster, world: swarm.config)
 ---@field tolerance? string
@@ -29,35 +21,18 @@ local profiles = {}
 
 -- Keyed by the value of `--param profile`.
 ---@type table<string, swarm.profile>
-local all = {
-  quota_alarm = alarms.full,
-  corruption_alarm = {
-    members = alarms.odd.members, suits = alarms.odd.suits, shape = alarms.odd.shape, run = alarms.odd.run,
-    tolerance = "lossy", -- One member lacks the writes between two backups.
-    -- The members must detect the deliberate divergence before a checker reports it.
-    checks = { store = false, history = false, durability = false, watch = false, progress = false },
-  },
-  misdirected_writes = misdirected,
-  operators = operators,
-  rolling_outage = outage,
-  slow_watchers = slow.watching,
-  lagging_follower = slow.behind,
-  stalled_leader_disk = slow.hang,
-  mass_expiry = lease_expiry.crowd,
-  lease_checkpoints = {
-    members = lease_expiry.long.members, suits = lease_expiry.long.suits, shape = lease_expiry.long.shape,
-    run = lease_expiry.long.run, limit = 3*hour,
-  },
-  bootstrap = bootstrap,
-  -- The writes after the backup, or after the survivor's commit index, are lost. The episode `recovery` loses none.
-  disaster_recovery = { members = disaster.members, suits = disaster.suits, run = disaster.run },
-  maintenance = maintenance,
-}
+local all = {}
+for _, subject in ipairs {
+  require "profiles.alarms", require "profiles.bootstrap", require "profiles.disaster_recovery",
+  require "profiles.lease_expiry", require "profiles.maintenance", require "profiles.misdirected_writes",
+  require "profiles.outage", require "profiles.slow_components",
+} do
+  for name, profile in pairs(subject) do all[name] = profile end
+end
 
 -- Scripted sequences only.
 all.sequences = {
   members = { 3, 5 },
-  suits = function() return true end,
   shape = function(world)
     local cluster = world.cluster
     cluster.backoff, cluster.max_learners = 1, math.max(2, cluster.max_learners)
@@ -70,19 +45,19 @@ all.sequences = {
     end
   end,
   run = function(c, world)
-    local swarm = faults.begin(c, world, {})
-    local prober = faults.prober(swarm)
+    local swarm = faults.begin(c, world)
+    swarm.prober = c:client { timeout = world.answers.each }
     clients.employ(swarm)
     for _ = 1, random(2, 5) do
-      audits.await_write(swarm, prober)
-      if not swarm.is_stuck then sequences.run_one(swarm, prober) end
+      audits.await_write(swarm)
+      if not swarm.is_stuck then sequences.run_one(swarm) end
       if swarm.is_stuck then break end
     end
     swarm.is_over = true
   end,
 }
 
-function profiles.declare() declare_param("profile", { values = choices.keys(all, "none") }) end
+declare_param("profile", { values = choices.keys(all, "none") })
 
 -- Return the size that the user or the quorums demand in place of the preferred one.
 ---@param preferred integer
@@ -114,7 +89,8 @@ end
 function profiles.choose(world)
   local profile = all[world.profile]
   if profile and not offers("etcd") then profile = all.sequences end -- The others assert etcd's behaviour.
-  if not profile or not profile.suits(world) then return {} end
+  if not profile or profile.needs and not offers(profile.needs) then return {} end
+  if profile.suits and not profile.suits(world) then return {} end
 
   local least, most = table.unpack(profile.members)
   if not offers("etcd") then most = math.max(most, fixed_size(least) or 0) end -- Those sequences suit larger clusters.

@@ -1,6 +1,6 @@
 -- Faults during the first start. The cluster must form once they have ended.
 
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 
 local bootstrap = {}
 
@@ -11,7 +11,7 @@ local bootstrap = {}
 ---@return table|false|nil fault
 local function strike(c, kind, m, length)
   if kind == "disk_stall" then return m:disk { stall = length } end
-  if kind == "hold" then return c:inject(kind, { on = m, to = setup.others(c:members(), m) }) end
+  if kind == "hold" then return c:inject(kind, { on = m, to = kit.others(c:members(), m) }) end
   return c:inject(kind, { on = m })
 end
 
@@ -27,10 +27,7 @@ end
 ---@param c faultline.cluster
 ---@param token string
 local function start_again(c, token)
-  for _, m in ipairs(c:members()) do
-    if m.alive then m:crash() end
-    m:wipe()
-  end
+  kit.wipe(c:members())
   if offers("bootstrap") then
     c:bootstrap { token = token }
   else

@@ -4,7 +4,7 @@
 --
 -- A request may fail, as when its member is down. The closing line of the campaign says so if none ever succeeds.
 
-local faults = require "faults"
+local kit = require "toolkit"
 
 local requests = {}
 
@@ -14,17 +14,12 @@ local is_asked = {}
 -- Does not wait for the reply.
 ---@param m faultline.member
 function requests.send(m)
-  if is_asked[m] or m.paused or not m.alive or faults.retired[m.name] then return end
+  if is_asked[m] or m.paused or not m.alive or kit.retired[m.name] then return end
   is_asked[m] = true
   spawn({ background = true }, function()
     m:compact()
     is_asked[m] = false
   end)
-end
-
----@param m? faultline.member
-function faults.kinds.compact(_, m)
-  if m then requests.send(m) end
 end
 
 -- Two seeds in three compact one member at a time until their script ends, beside all else that they do.

@@ -10,7 +10,7 @@
 -- The search is bounded by writes and by bytes, and misses a compaction that waits for a timer of over 30 s. Without a
 -- compaction, a member still catches up on all those writes, and the cases that need none run.
 
-local stage = require "programs.stage"
+local kit = require "toolkit"
 
 local search = {}
 
@@ -75,7 +75,7 @@ local function await_episode(self, last, timer)
   end)
   if not has_begun() then
     timer.deadline = timer.deadline or now() + on.TIMER_MAX
-    if not stage.await(timer.deadline - now(), has_begun) then return nil end
+    if not kit.await(timer.deadline - now(), has_begun) then return nil end
   end
 
   local began_at = on.write_count

@@ -1,6 +1,9 @@
 -- The steps of comparison.lua for a server with a Lua driver: the operations and faults that the driver declares. Which
 -- member leads depends on timing, so no step asks.
 
+local choices = require "choices"
+local kit = require "toolkit"
+
 local KEYS, LOGS = { "a", "b", "c", "a-b", "A.b" }, { 1, 2 }
 local PATIENCE = 60 -- In election timeouts.
 local LATENCY_TOLERANCE = 0.5*s
@@ -17,13 +20,7 @@ local lost ---@type faultline.member? the member that is down or cut off
 local written = {} ---@type table<string, string> the last value sent for each key
 
 ---@return faultline.member[]
-local function reachable()
-  local members = {}
-  for _, m in ipairs(c:members()) do
-    if m ~= lost then table.insert(members, m) end
-  end
-  return members
-end
+local function reachable() return kit.others(c:members(), lost) end
 
 ---@param m faultline.member
 ---@return faultline.client
@@ -127,10 +124,7 @@ operations.dequeue = { needs = "queues", is_write = true, draw = function(cli)
   return tostring(key), function() return cli:dequeue(key) end
 end }
 
-local OFFERED = {}
-for name, operation in pairs(operations) do
-  if offers(operation.needs) then table.insert(OFFERED, name) end
-end
+local OFFERED = kit.filter(choices.keys(operations), function(name) return offers(operations[name].needs) end)
 
 local function request()
   local name, m = choose(OFFERED), choose(reachable())

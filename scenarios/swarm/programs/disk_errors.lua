@@ -4,9 +4,7 @@
 -- and the checkers notice if the member has acknowledged what it did not store. A failed sync needs a power loss,
 -- because a mere restart would read the unwritten pages from the cache.
 
-local faults = require "faults"
-local operator = require "programs.operator"
-local stage = require "programs.stage"
+local kit = require "toolkit"
 
 local disk_errors = {}
 
@@ -23,7 +21,7 @@ local failures = {}
 function disk_errors.tolerated(c)
   local kinds = { "sync_error" }
   if offers("disk_errors") then kinds = { "sync_error", "disk_error", "disk_full" } end
-  return faults.tolerated(c, kinds)
+  return kit.tolerated(c, kinds)
 end
 
 ---@param m faultline.member
@@ -46,13 +44,14 @@ function disk_errors.repair(m) m:disk { full = 0, error = { sync = 0, write = 0 
 
 -- Repairs the disk, and leaves the member down in a way after which healing restarts it.
 ---@param m faultline.member
-function disk_errors.take_down(m)
-  local kind = failures[m]
+---@param kind? swarm.disk_error default: that of `begin`
+function disk_errors.take_down(m, kind)
+  kind = kind or failures[m]
   failures[m] = nil
   disk_errors.repair(m)
 
   if m.alive and kind ~= "sync_error" then
-    m[stage.draw_kill()](m)
+    m[kit.draw_kill()](m)
   elseif not offers("power_loss") then
     if m.alive then m:crash() end
   elseif m.alive or m.exit ~= "powered off" then
@@ -60,32 +59,22 @@ function disk_errors.take_down(m)
   end
 end
 
----@param m faultline.member
-function disk_errors.restart(m)
-  if not (m.alive or faults.retired[m.name] or m.exit == "removed") then m:restart() end
-end
-
 -- A server that has survived the error may go on to write behind the gap, so some get a moment for that.
----@param kind swarm.disk_error
----@return fun(swarm: swarm.state, m: faultline.member?, length: number)
-local function as_random_fault(kind)
-  return function(_, m, length)
-    if not (m and m.alive) or failures[m] then return end
-    disk_errors.begin(m, kind, choose { 0.3, 1 })
+---@type fun(m: faultline.member?, kind: swarm.disk_error, length: number)
+function disk_errors.fail_for_a_moment(m, kind, length)
+  if not (m and m.alive) or failures[m] then return end
+  disk_errors.begin(m, kind, choose { 0.3, 1 })
 
-    operator.spawn(function()
-      local stop = now() + E / 2
-      while m.alive and now() < stop do sleep(1*ms) end
-      disk_errors.repair(m)
-      if m.alive then sleep(random() * choose { 10*ms, E }) end
+  kit.spawn(function()
+    local stop = now() + E / 2
+    while m.alive and now() < stop do sleep(1*ms) end
+    disk_errors.repair(m)
+    if m.alive then sleep(random() * choose { 10*ms, E }) end
 
-      disk_errors.take_down(m)
-      sleep(length)
-      disk_errors.restart(m)
-    end)
-  end
+    disk_errors.take_down(m)
+    sleep(length)
+    kit.start { m }
+  end)
 end
-
-for _, kind in ipairs { "sync_error", "disk_error", "disk_full" } do faults.kinds[kind] = as_random_fault(kind) end
 
 return disk_errors

@@ -2,12 +2,11 @@
 -- unfinished, and ends with an audit. The bugs that Antithesis found in hashicorp/raft guided this design.
 
 local audits = require "audits"
-local bursts = require "programs.bursts"
-local faults = require "faults"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
+local dimensions = require "dimensions"
+local kit = require "toolkit"
 
-local handovers = {}
+-- The audit after each round needs an idle cluster without faults.
+local handovers = { DIMENSIONS = dimensions.all_but("overlap", "down", "stall", "errors") }
 
 local BURST_UNIT = 20 -- The fuzzers' distance between snapshots, unless they take hardly any.
 local KEY_COUNT = 8
@@ -24,7 +23,7 @@ local write_count = 0
 local function send_writes(c, m, prefix, count)
   for _ = 1, count or choose { 1, random(BURST_UNIT, 3 * BURST_UNIT) } do
     write_count = write_count + 1
-    bursts.send(c, m, E, "put", prefix .. write_count % KEY_COUNT, unique_value())
+    kit.send(c, m, E, "put", prefix .. write_count % KEY_COUNT, unique_value())
   end
 end
 
@@ -33,16 +32,14 @@ end
 ---@return string? # a site that a write passes, and an idle member does not
 local function draw_site(c, m)
   if offers("native") then return nil end
-  local is_idle, list = {}, {}
+  local is_idle = {}
   m:lock_sites()
   sleep(E / 2)
   for _, site in ipairs(m:lock_sites() or {}) do is_idle[site.name] = true end
 
-  bursts.send(c, m, E, "put", "sites", unique_value()):await()
-  for _, site in ipairs(m:lock_sites() or {}) do
-    if not is_idle[site.name] then table.insert(list, site.name) end
-  end
-  return shuffle(list)[1]
+  kit.send(c, m, E, "put", "sites", unique_value()):await()
+  local site = shuffle(kit.filter(m:lock_sites() or {}, function(passed) return not is_idle[passed.name] end))[1]
+  return site and site.name
 end
 
 -- Loss delays single connections, and a link that becomes faster lets datagrams pass. Newer messages thus overtake
@@ -53,11 +50,11 @@ local function reorder_links(swarm)
   for _ = 1, 8 do
     local undos = {}
     for _, from in ipairs(c:members()) do
-      for _, to in ipairs(setup.others(c:members(), from)) do
+      for _, to in ipairs(kit.others(c:members(), from)) do
         local latency, loss = random() * E / 2, choose { 0, 0.2, 0.2, 0.9 }
-        if loss > 0 then table.insert(undos, faults.inject(swarm, "loss", { on = from, to = to, loss = loss })) end
+        if loss > 0 then table.insert(undos, swarm:inject("loss", { on = from, to = to, loss = loss })) end
         if random(3) == 1 then
-          table.insert(undos, faults.inject(swarm, "late", { on = from, to = to, latency = latency }))
+          table.insert(undos, swarm:inject("late", { on = from, to = to, latency = latency }))
         end
       end
     end
@@ -65,7 +62,7 @@ local function reorder_links(swarm)
       for _, m in ipairs(c:leaders()) do send_writes(c, m, "late" .. write_count .. ".", 1) end
       sleep(random() * E / 3)
     end
-    faults.together(undos)()
+    kit.together(undos)()
   end
 end
 
@@ -76,11 +73,11 @@ local function depose(swarm, leader, work)
   local c = swarm.c
   local function has(kind) return work == kind or work == "mixed" and random(2) == 1 end
   local site = has("thread") and draw_site(c, leader) -- A thread sleeps there through the election.
-  local others = setup.others(c:members(), leader)
+  local others = kit.others(c:members(), leader)
   local follower, bring_back, is_deposed = choose(others), nil, false
   if has("transfer") then -- A transfer stays unfinished for as long as its target is behind.
-    local kind = choose(faults.tolerated(c, { "crash", "power_off", "pause", "isolate", "lag" }))
-    bring_back = faults.kinds[kind](swarm, follower)
+    local kind = choose(kit.tolerated(c, { "crash", "power_off", "pause", "isolate", "lag" }))
+    bring_back = swarm.kinds[kind].act(swarm, follower)
     send_writes(c, leader, "early")
     sleep(random(2.0, 4.0) * E) -- The leader backs off.
   end
@@ -95,18 +92,18 @@ local function depose(swarm, leader, work)
   local hold = random(3.0, 6.0) * E
   local is_held = site and pcall(leader.hold_at, leader, site, { hold = hold }) -- The process may be a new one.
   local released_at = now() + (is_held and hold or 0)
-  faults.inject(swarm, "isolate", { on = leader })
+  swarm:inject("isolate", { on = leader })
   local has_tail = work == "tail" -- The uncommitted entries reach beyond the successor's next snapshot.
   send_writes(c, leader, "old", has_tail and 3 * BURST_UNIT or nil)
   if bring_back then bring_back() end
 
-  local successor = stage.elect(others)
+  local successor = kit.elect(others)
   is_deposed = true
   if successor then send_writes(c, successor, "new", has_tail and random(BURST_UNIT, 2 * BURST_UNIT) or nil) end
   reached("a leader was deposed with unfinished work", successor ~= nil)
   if has_tail or random(2) == 1 then sleep(1.5 * E) end
   if has_tail then c:reset(leader) end -- Otherwise TCP would deliver the successor's first entries after all.
-  faults.heal(swarm)
+  swarm:heal()
   sleep(math.max(0, released_at - now()) + E / 4)
 end
 
@@ -118,7 +115,7 @@ function handovers.apply(c) return #c > 2 and offers("failover") and offers("reg
 function handovers.run(swarm, round_count)
   local c, rounds = swarm.c, shuffle { table.unpack(ROUNDS) }
   for number = 1, param("rounds", round_count) do
-    local leader, work = stage.elect(c:members()), rounds[number % #rounds + 1]
+    local leader, work = kit.elect(c:members()), rounds[number % #rounds + 1]
     if not leader then return end
     if work == "overtaking" then reorder_links(swarm) else depose(swarm, leader, work) end
     if not audits.run(c, "catch_up,lead") then return end

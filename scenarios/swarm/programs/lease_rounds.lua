@@ -1,14 +1,11 @@
 -- Takes leases of every kind through the events that a server's timers must survive. A late lease shows only in a long
 -- quiet period, so the run ends without any further write. The checker `lease` decides.
 
+local audits = require "audits"
 local choices = require "choices"
-local compound = require "faults.compound"
-local faults = require "faults"
+local kit = require "toolkit"
 local leases = require "workloads.leases"
-local operator = require "programs.operator"
 local quorums = require "programs.quorums"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
 
 local lease_rounds = {}
 
@@ -35,7 +32,7 @@ end
 function round:start_holders()
   local is_over = false
   for _, m in ipairs(self.c:members()) do
-    operator.spawn(function()
+    kit.spawn(function()
       local lease = leases.hold(self:client(m), self.ttl)
       while lease and not is_over do
         spawn(function() lease:keepalive() end)
@@ -51,7 +48,7 @@ end
 function round:use_leases(use)
   for _ = 1, leases.OPERATION_COUNT do
     local client = self:client(choose(self.c:members()))
-    operator.spawn(function() use(client, self.ttl) end)
+    kit.spawn(function() use(client, self.ttl) end)
   end
 end
 
@@ -70,19 +67,19 @@ local function has_failover(c) return #c > 2 and offers("failover") end
 events.cut_off = {
   applies = function(c) return has_failover(c) and c:tolerates("isolate") end,
   run = function(on)
-    faults.inject(on.swarm, "isolate", { on = on:leader() })
+    on.swarm:inject("isolate", { on = on:leader() })
     sleep(1.5 * on.ttl + 4 * E)
     reached(RENEWED, true)
   end,
 }
 
 events.failover = {
-  applies = function(c) return has_failover(c) and stage.can_kill() end,
+  applies = function(c) return has_failover(c) and kit.can_kill() end,
   run = function(on)
     local leader = on:leader()
-    stage.kill { leader }
+    kit.kill { leader }
     sleep(on.ttl + E)
-    compound.revive { leader }
+    kit.revive { leader }
   end,
 }
 
@@ -102,9 +99,9 @@ local endings = {}
 function endings.restart(on)
   on:use_leases(leases.use_once)
   leases.hold(on:client(), 3 * on.ttl) -- It outlasts the restart.
-  operator.await_tasks()
-  stage.kill(on.c:members())
-  compound.revive(on.c:members())
+  kit.await_tasks()
+  kit.kill(on.c:members())
+  kit.revive(on.c:members())
 end
 
 -- The leases of a whole fleet end together.
@@ -112,11 +109,11 @@ end
 local function crowd(on)
   for _ = 1, CROWD_CLIENTS do
     local client = on:client()
-    operator.spawn(function()
+    kit.spawn(function()
       for _ = 1, CROWD_LEASES // CROWD_CLIENTS do leases.hold(client, on.ttl) end
     end)
   end
-  operator.await_tasks()
+  kit.await_tasks()
 end
 
 -- The leader misses the deadlines of some leases, but not for so long that it is replaced.
@@ -142,7 +139,7 @@ function endings.quiet(on)
   hiccup(on)
   leases.hold(on:client(), leases.LONG_TTL)
   on:use_leases(leases.use_once)
-  operator.await_tasks()
+  kit.await_tasks()
   if on.c:tolerates("skew") and random(2) == 1 then on:leader():clock { jump = -CLOCK_STEP } end
 end
 
@@ -152,7 +149,7 @@ function endings.comeback(on)
   local ttl, began = 3 * on.ttl, now() -- Its successor must not end the lease meanwhile.
   leases.hold(on:client(), ttl)
   sleep(math.max(began + ttl - E / 8 - now(), 0))
-  local others = setup.others(c:members(), leader)
+  local others = kit.others(c:members(), leader)
   local on_quorums = quorums.of(on.swarm)
   on_quorums:serve(others, { lose = true })
   on_quorums:make_lead(leader, others)
@@ -162,13 +159,10 @@ end
 ---@param c faultline.cluster
 ---@return string[]
 local function list_endings(c)
-  local can_restart = stage.can_kill() and (#c == 1 or c:tolerates("crash_all"))
+  local can_restart = kit.can_kill() and (#c == 1 or c:tolerates("crash_all"))
   local can_come_back = quorums.apply(c) and c:spare() > 0
   return { can_restart and "restart" or "quiet", "quiet", can_come_back and "comeback" or "quiet" }
 end
-
----@return boolean
-function lease_rounds.apply() return offers("leases") and offers("registers") and checker_runs("lease") end
 
 ---@param swarm swarm.state
 function lease_rounds.run(swarm)
@@ -186,9 +180,9 @@ function lease_rounds.run(swarm)
       sleep(1.3 * on.ttl)
       events[name].run(on)
       stop_holders()
-      faults.heal(swarm)
-      operator.await_tasks()
-      if not operator.recovers(c) then return end
+      swarm:heal()
+      kit.await_tasks()
+      if not audits.recovers(c) then return end
     end
   end
 

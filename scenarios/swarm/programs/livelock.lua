@@ -2,7 +2,7 @@
 -- loop costs CPU time for each round trip, and one seed could take many minutes. The delay is too short to excuse a
 -- member in the audit or in the final checks.
 
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 
 local LOOKS_PER_ELECTION = 10
 local DELAYS_PER_ELECTION = 40 -- A round trip then takes as long as when the audit slows a member's links.
@@ -43,7 +43,7 @@ local function slow_after_flood(c, is_over, message_max, latency)
 
   note(("the fuzzer slows the members' links after a flood of %d messages"):format(total))
   for _, m in ipairs(c:members()) do
-    c:inject("late", { on = m, to = setup.others(c:members(), m), latency = latency })
+    c:inject("late", { on = m, to = kit.others(c:members(), m), latency = latency })
   end
   return true
 end

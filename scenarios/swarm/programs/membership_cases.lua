@@ -1,8 +1,7 @@
 -- The cases of "swarm: membership of a server". They expect only that a healed cluster makes a change, and that a
 -- quorum serves. The checkers decide the rest.
 
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
+local kit = require "toolkit"
 
 local PATIENCE_ELECTIONS = 10
 
@@ -10,14 +9,14 @@ local PATIENCE_ELECTIONS = 10
 local cases = {}
 
 ---@type fun(on: swarm.roster, founders: faultline.member[]): faultline.member[]
-local function newcomers_of(on, founders) return setup.others(on.voters, table.unpack(founders)) end
+local function newcomers_of(on, founders) return kit.others(on.voters, table.unpack(founders)) end
 
 -- The founders die one by one, m1 first, until the newcomers are a quorum. Only a snapshot then says who votes.
 cases["replace the dead"] = function(on)
   local founders = on.voters
   for _, dead in ipairs(founders) do
     if on.is_stuck or on.c:is_quorum(newcomers_of(on, founders), on.voters) then break end
-    if offers("crash") then stage.kill { dead } end
+    if offers("crash") then kit.kill { dead } end
     on:remove(dead, "none")
     on:add(choose { "none", "isolate_leader", "kill_leader" })
   end
@@ -47,11 +46,11 @@ end
 -- while a voter is silent, so each has a deadline.
 cases["a founder misses it"] = function(on)
   local c, leader = on.c, on:leader()
-  local laggard = choose(setup.others(on.voters, leader))
+  local laggard = choose(kit.others(on.voters, leader))
   c:isolate(laggard)
   local added, err = c:add_member { within = PATIENCE_ELECTIONS * E }
   local is_replaced = added and c:remove_member(leader, { within = PATIENCE_ELECTIONS * E })
-  if added then on.voters = setup.others(on.voters, leader) end
+  if added then on.voters = kit.others(on.voters, leader) end
   if is_replaced and choose_evenly("a founder misses a compaction", { false, true }) then on:write_past_compaction() end
 
   c:heal()
@@ -69,11 +68,11 @@ cases["the newcomer misses it"] = function(on)
 
   local newcomer = c[count + 1]
   c:isolate(newcomer)
-  stage.await(PATIENCE_ELECTIONS * E / 2, function() return result end)
+  kit.await(PATIENCE_ELECTIONS * E / 2, function() return result end)
   c:heal()
   while not result do sleep(E / 10) end
 
-  local others = setup.others(on.voters, on:leader())
+  local others = kit.others(on.voters, on:leader())
   if on:settle_addition(table.unpack(result, 1, 2)) then on:serve(on:quorum_with { newcomer, table.unpack(others) }) end
   on:test_quorum_of(others)
 end
@@ -86,14 +85,14 @@ cases["remove the leader"] = function(on)
   local leader = on:leader()
   on:remove(leader, choose_evenly("fault of a removal", { "none", "isolate_follower", "none", "kill_leader" }))
   on:let_return(leader)
-  for _, lonely in ipairs(on.voters) do on:test_quorum_of(setup.others(on.voters, lonely)) end
+  for _, lonely in ipairs(on.voters) do on:test_quorum_of(kit.others(on.voters, lonely)) end
 end
 
 -- A leader that is cut off gets two changes. If it accepts the second while the first is uncommitted, its side becomes
 -- a quorum of its own.
 cases["two additions"] = function(on)
   local c, leader, count = on.c, on:leader(), #on.c
-  local others, results = setup.others(on.voters, leader), {}
+  local others, results = kit.others(on.voters, leader), {}
   c:isolate(leader)
   for slot = 1, 2 do
     spawn(function() results[slot] = table.pack(c:add_member {}) end)
@@ -116,7 +115,7 @@ cases["two removals"] = function(on)
   if on.is_stuck then return end
 
   local leader = on:leader()
-  local others = shuffle(setup.others(on.voters, leader))
+  local others = shuffle(kit.others(on.voters, leader))
   local near_count = math.max(on.c:spare(#on.voters), 1)
   local near, far = { leader, table.unpack(others, 1, near_count - 1) }, { table.unpack(others, near_count) }
   local open_count = 2
@@ -130,7 +129,7 @@ cases["two removals"] = function(on)
   on:write_on_both_sides(near, far)
   while open_count > 0 do sleep(E / 10) end
 
-  on.voters = setup.others(on.voters, far[1], far[2])
+  on.voters = kit.others(on.voters, far[1], far[2])
   for slot = 1, 2 do on:insist_on_removal(far[slot]) end
   on:test_quorum_of { leader }
 end

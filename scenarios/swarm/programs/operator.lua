@@ -3,46 +3,17 @@
 
 local audits = require "audits"
 local changes = require "faults.changes"
-local compound = require "faults.compound"
-local faults = require "faults"
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 local stage = require "programs.stage"
 
 local operator = {}
-
-local task_count = 0
-
--- Starts a task that the audit and a disaster must wait for.
----@param task function
-function operator.spawn(task)
-  task_count = task_count + 1
-  spawn(function()
-    task()
-    task_count = task_count - 1
-  end)
-end
-
-function operator.await_tasks()
-  while task_count > 0 do sleep(E / 10) end
-end
-
----@param c faultline.cluster
----@return faultline.member[]
-local function in_service(c)
-  local list = {}
-  for _, m in ipairs(c:members { removed = true }) do
-    if not faults.retired[m.name] then list[#list + 1] = m end
-  end
-  return list
-end
-operator.in_service = in_service
 
 -- A change of unknown outcome is repeated. The attempt that begins after the faults must succeed, if the server
 -- guarantees progress.
 ---@param swarm swarm.state
 ---@param m faultline.member
 local function remove(swarm, m)
-  faults.retired[m.name] = true
+  kit.retired[m.name] = true
   repeat
     local is_healed = swarm.is_over
     local is_removed = swarm.c:remove_member(m)
@@ -56,13 +27,13 @@ end
 function operator.change_members(swarm)
   if swarm.is_changing or swarm.world.cluster.members < 3 then return end
   swarm.is_changing = true
-  operator.spawn(function()
+  kit.spawn(function()
     local c = swarm.c
     local added, err = c:add_member {}
     reached("a member joined during the faults", added and not swarm.is_over)
     sleep(random() * 2 * E)
     local leader = c:leader()
-    local leaver = added and choose { added, choose(in_service(c)), leader } or err.member
+    local leaver = added and choose { added, choose(kit.in_service(c)), leader } or err.member
     if leaver then remove(swarm, leaver) end
     reached("a leader was removed", leader and leaver == leader)
     swarm.is_changing = false
@@ -78,36 +49,18 @@ function endings.restore(c, survivor)
     backup = c:backup(survivor)
     return backup
   end, { every = E })
-  stage.kill(c:members { removed = true })
-  expect(c:restore(backup, { members = in_service(c) }), "the restored cluster serves")
+  kit.kill(c:members { removed = true })
+  expect(c:restore(backup, { members = kit.in_service(c) }), "the restored cluster serves")
 end
 
 function endings.force_new_cluster(c, survivor)
-  for _, m in ipairs(setup.others(c:members { removed = true }, survivor)) do
-    stage.kill { m }
+  for _, m in ipairs(kit.others(c:members { removed = true }, survivor)) do
+    kit.kill { m }
     m:wipe()
   end
   survivor:stop()
-  if not stage.await(10 * E, function() return not survivor.alive end) then survivor:crash() end
+  if not kit.await(10 * E, function() return not survivor.alive end) then survivor:crash() end
   expect(c:force_new_cluster(survivor), "the forced cluster serves")
-end
-
----@param c faultline.cluster
----@return any
-function operator.is_led(c)
-  for _, m in ipairs(in_service(c)) do
-    if m.alive and not m.leader then return false end
-  end
-  return c:leader()
-end
-
--- Without the guarantee `progress` there is no audit, and a leader must do.
----@param c faultline.cluster
----@return any has_recovered if not, the script should end, so that the final checks tell the cause
-function operator.recovers(c)
-  local may_go_on = audits.run_step(c, "serve")
-  if may_go_on ~= nil then return may_go_on end
-  return stage.await(20 * E, function() return operator.is_led(c) end)
 end
 
 -- A new cluster begins a new history for the checkers, so only this key shows that it has the old one's data.
@@ -121,7 +74,7 @@ function operator.write_last(c, m)
   return function()
     if not (has_written and checker_runs("durability")) then return end
     local client = c:client { endpoints = m, timeout = 3*s, reconnect = 1*s }
-    local has_last = stage.await(30 * E, function()
+    local has_last = kit.await(30 * E, function()
       sleep(E / 2)
       return client:get("last") == value
     end)
@@ -133,10 +86,10 @@ end
 ---@param ending string
 function operator.recover(swarm, ending)
   local c = swarm.c
-  if not operator.recovers(c) then return record("skipped_endings", 1) end
-  if ending == "restart" then return compound.restart(in_service(c)) end -- The final reads then show each disk.
+  if not audits.recovers(c) then return record("skipped_endings", 1) end
+  if ending == "restart" then return kit.restart(kit.in_service(c)) end -- The final reads then show each disk.
 
-  local survivor = c:leader() or in_service(c)[1]
+  local survivor = c:leader() or kit.in_service(c)[1]
   if ending == "idle_restart" then
     if not changes.idle_restart(stage.new(swarm, survivor)) then record("skipped_endings", 1) end
     return
@@ -157,8 +110,7 @@ function operator.draw_ending(c, adds_no_fault)
     restart = c:tolerates(#c > 1 and "crash_all" or "crash"),
     idle_restart = #c > 2 and offers("change") and offers("leader") and offers("failover") and c:tolerates("crash_all"),
   }
-  local turns = { "restore", "force_new_cluster", "restart", "restart", "restart", "idle_restart" }
-  for i = #turns + 1, 11 do turns[i] = "none" end
+  local turns = kit.pad({ "restore", "force_new_cluster", "restart", "restart", "restart", "idle_restart" }, 11, "none")
   local drawn = choose_evenly("ending", turns)
   local ending = param("ending", is_offered[drawn] and not adds_no_fault and drawn or "none")
   if not is_offered[ending] then error(("--param ending: the driver lacks the mode for %s"):format(ending), 0) end

@@ -1,8 +1,7 @@
 -- Makes chosen quorums serve, and asks each new leader for old keys. Where only a leader answers reads, nothing else
 -- shows a follower's state. Most of these keys are written only once, so that no later write hides their fate.
 
-local bursts = require "programs.bursts"
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 
 local FILLER_KEYS = 12
 local REREAD_COUNT = 3 -- A member is asked again for so many of the keys that it has shown.
@@ -38,7 +37,7 @@ function quorums.of(swarm)
 end
 
 ---@type fun(self: swarm.quorums, m: faultline.member, ...: any): faultline.handle
-function quorums:send(m, ...) return bursts.send(self.c, m, self.timeout, ...) end
+function quorums:send(m, ...) return kit.send(self.c, m, self.timeout, ...) end
 
 -- Sends writes, of which the first has a key of its own, and does not wait for them.
 ---@param m faultline.member
@@ -81,7 +80,7 @@ function quorums:doubt(m) self.shown_counts[m] = nil end
 function quorums:read_back(m)
   local first = math.max(1, (self.shown_counts[m] or 0) + 1 - REREAD_COUNT)
   for place = #self.keys, first, -1 do
-    if bursts.send(self.c, m, E, "get", self.keys[place]):await() == false then return false end
+    if kit.send(self.c, m, E, "get", self.keys[place]):await() == false then return false end
   end
   self.shown_counts[m] = #self.keys
   return true
@@ -99,7 +98,7 @@ function quorums:serve(members, options)
 
   for _, m in ipairs(readers) do self:read_back(m) end
   local leader = self.c:leader()
-  self.leader = offers("leader") and setup.has(members, leader) and leader or server
+  self.leader = offers("leader") and kit.has(members, leader) and leader or server
   return self.leader
 end
 
@@ -109,16 +108,13 @@ end
 ---@param pivot faultline.member
 ---@return faultline.member[][]
 function quorums:sides_of(others, pivot)
-  local voters, first, second = quorums.with(others, pivot), { others[1] }, { others[#others] }
-  local function needs_more(side) return #side < #others and not self.c:is_quorum(quorums.with(side, pivot), voters) end
+  local voters, first, second = kit.with(others, pivot), { others[1] }, { others[#others] }
+  local function needs_more(side) return #side < #others and not self.c:is_quorum(kit.with(side, pivot), voters) end
 
   while needs_more(first) do table.insert(first, others[#first + 1]) end
   while needs_more(second) do table.insert(second, others[#others - #second]) end
   return { first, second }
 end
-
----@type fun(side: faultline.member[], pivot: faultline.member): faultline.member[]
-function quorums.with(side, pivot) return table.move({ pivot }, 1, 1, #side + 1, { table.unpack(side) }) end
 
 -- After the first side's write, only `m` has the log with which the second side can elect a leader. A protocol other
 -- than Raft may still elect another member.
@@ -129,7 +125,7 @@ function quorums.with(side, pivot) return table.move({ pivot }, 1, 1, #side + 1,
 function quorums:make_lead(m, others)
   self:doubt(m)
   for _, side in ipairs(self:sides_of(others, m)) do
-    if not self:serve(quorums.with(side, m), { lose = true }) then return false end
+    if not self:serve(kit.with(side, m), { lose = true }) then return false end
   end
   return true, self.leader == m
 end

@@ -8,14 +8,14 @@
 -- The kinds of paths/kinds.lua go through all rounds.
 -- Nothing here names a file, function or log line of any system, and the checkers decide.
 
+local audits = require "audits"
+local choices = require "choices"
+local dimensions = require "dimensions"
 local disk_errors = require "programs.disk_errors"
-local faults = require "faults"
+local kit = require "toolkit"
 local operator = require "programs.operator"
-local padded_value = require "programs.padded_value"
 local passage = require "paths.passage"
 local quorums = require "programs.quorums"
-local setup = require "sequences.setup"
-local sides = require "sides"
 local stage = require "programs.stage"
 local steps = require "programs.steps"
 
@@ -33,6 +33,7 @@ local CUT_AFTER_ACKNOWLEDGEMENT = "a restarted member lost power right after its
 ---@field steps? string[] nil during the rehearsal
 ---@field habits { compacts: boolean, restarts: boolean } they stay the same, so that the steps recur
 ---@field is_first_start boolean the victims are new members
+---@field has_errors? boolean a sync fails in place of each kill
 local round = setmetatable({}, stage)
 round.__index = round
 
@@ -42,7 +43,7 @@ local function is_replicated(c) return #c > 1 and c:tolerates("isolate") end
 
 ---@param c faultline.cluster
 ---@return boolean
-local function has_spare(c) return #operator.in_service(c) > 2 and offers("failover") and is_replicated(c) end
+local function has_spare(c) return #kit.in_service(c) > 2 and offers("failover") and is_replicated(c) end
 
 ---@param m faultline.member
 function round:kill(m)
@@ -50,16 +51,9 @@ function round:kill(m)
   if self.c:tolerates("power_off") and random(2) == 1 then m:power_off() else m:crash() end
 end
 
----@param members faultline.member[]
-local function start(members)
-  for _, m in ipairs(members) do
-    if not (m.alive or faults.retired[m.name] or m.exit == "removed") then m:restart() end
-  end
-end
-
 ---@param m faultline.member
 local function await_exit(m)
-  if not stage.await(SHUTDOWN, function() return not m.alive end) and m.alive then m:crash() end
+  if not kit.await(SHUTDOWN, function() return not m.alive end) and m.alive then m:crash() end
 end
 
 ---@param members faultline.member[]
@@ -78,7 +72,7 @@ local function follows(m) return m.alive and m.leader end
 ---@type table<string, { needs: string[], ends: boolean?, act: fun(on: swarm.round, m: faultline.member) }>
 local strikes = {
   kill = { needs = { "crash" }, ends = true, act = round.kill },
-  tear = { needs = { "power_off" }, ends = true, act = function(_, m) stage.tear(m) end },
+  tear = { needs = { "power_off" }, ends = true, act = function(_, m) kit.tear(m) end },
   stop = {
     needs = { "stop" }, ends = true,
     act = function(_, m) spawn(function() if m.alive then m:stop() end end) end, -- No system call may be in progress.
@@ -87,7 +81,7 @@ local strikes = {
   hold = {
     needs = { "hold", "isolate" },
     act = function(on, m)
-      local peers = setup.others(on.c:members { removed = true }, m)
+      local peers = kit.others(on.c:members { removed = true }, m)
       if random(2) == 1 then on.c:hold(m, peers) else on.c:hold(peers, m) end
     end,
   },
@@ -104,12 +98,11 @@ local strikes = {
 ---@param names string[]
 ---@return string? # one of those that the server tolerates
 function round:choose_strike(names)
-  local allowed = {}
-  for _, name in ipairs(names) do
+  local allowed = kit.filter(names, function(name)
     local needs = strikes[name].needs
-    local is_tolerated = #faults.tolerated(self.c, needs, { bootstrap = self.is_first_start }) == #needs
-    if is_tolerated and (name ~= "hold" or #self.c > 1) then allowed[#allowed + 1] = name end
-  end
+    local is_tolerated = #kit.tolerated(self.c, needs, { bootstrap = self.is_first_start }) == #needs
+    return is_tolerated and (name ~= "hold" or #self.c > 1)
+  end)
   return #allowed > 0 and choose(allowed) or nil
 end
 
@@ -125,12 +118,17 @@ function round:recover(episode, names)
     return nil
   end
 
+  local fails_sync, await_error = self.has_errors and strikes[name].ends and self.c:tolerates("sync_error"), nil
   local victim = steps.interrupt(self.c, episode, self.steps, function(m, step)
-    note(("%s of %s during its %s, at: %s"):format(name, m.name, self.recovery, step))
+    note(("%s of %s during its %s, at: %s"):format(fails_sync and "failed sync" or name, m.name, self.recovery, step))
     recovery_step(self.recovery, step, true)
-    strikes[name].act(self, m)
+    if fails_sync then await_error = dimensions.fail_sync(m, 1) else strikes[name].act(self, m) end
   end)
-  if victim and strikes[name].ends then
+  if await_error then
+    self:send_writes(self.leader, 2) -- They cause a sync, if the recovery has none left.
+    kit.await(2 * E, function() return not victim.alive end)
+    if not await_error() then self:kill(victim) end
+  elseif victim and strikes[name].ends then
     await_exit(victim)
   elseif victim then
     self:send_writes(self.leader, 2)
@@ -147,22 +145,22 @@ end
 function round:hand_to(victim, peers, away)
   local on = quorums.of(self.swarm)
   self.c:heal()
-  self.c:turn(quorums.with(peers, victim), { steps = 0 })
-  start(away)
+  self.c:turn(kit.with(peers, victim), { steps = 0 })
+  kit.start(away)
 
   on.keys, on.newest = stage.written_keys(), stage.KEY
-  return select(2, on:make_lead(victim, table.move(away, 1, #away, #peers + 1, { table.unpack(peers) })))
+  return select(2, on:make_lead(victim, kit.join(peers, away)))
 end
 
 -- Only the victim's disk has the last write, and the members that lack it form the next quorum with the victim.
 ---@param victim faultline.member it is down
 ---@param away faultline.member[] they have missed the write
 function round:leave_to(victim, away)
-  for _, m in ipairs(setup.others(operator.in_service(self.c), table.unpack(away))) do self:kill(m) end
+  for _, m in ipairs(kit.others(kit.in_service(self.c), table.unpack(away))) do self:kill(m) end
   local quorum = { victim, table.unpack(away) }
   self.c:heal()
-  start(quorum)
-  self:write(stage.elect(quorum, 5 * E))
+  kit.start(quorum)
+  self:write(kit.elect(quorum, 5 * E))
 end
 
 ---@param c faultline.cluster
@@ -176,20 +174,20 @@ end
 ---@param restarts_again? boolean after the quorum has needed it
 function round:depend_on(victim, restarts_again)
   local c = self.c
-  if not (victim and has_spare(c)) or faults.retired[victim.name] then return end
-  local rest = shuffle(setup.others(operator.in_service(c), victim))
-  local former = self.leader ~= victim and setup.has(rest, self.leader) and self.leader or rest[1]
-  local away = sides.minority(c, { former, table.unpack(setup.others(rest, former)) }, operator.in_service(c))
-  local peers = setup.others(rest, table.unpack(away))
+  if not (victim and has_spare(c)) or kit.retired[victim.name] then return end
+  local rest = shuffle(kit.others(kit.in_service(c), victim))
+  local former = self.leader ~= victim and kit.has(rest, self.leader) and self.leader or rest[1]
+  local away = kit.minority(c, { former, table.unpack(kit.others(rest, former)) }, kit.in_service(c))
+  local peers = kit.others(rest, table.unpack(away))
   local quorum = { victim, table.unpack(peers) }
   c:heal()
   for _, m in ipairs(away) do
     if random(2) == 1 then self:kill(m) else c:isolate(m) end
   end
-  start(quorum)
+  kit.start(quorum)
   sleep(E)
 
-  local leader = stage.elect(quorum, 5 * E)
+  local leader = kit.elect(quorum, 5 * E)
   self:send_reads(quorum)
   if leader and not restarts_again and can_lose_pages(c) and random(3) == 1 then
     local is_acknowledged = self:begin_write(leader):await()
@@ -203,10 +201,10 @@ function round:depend_on(victim, restarts_again)
   if restarts_again then -- What the first recovery has left in the files may only harm the second.
     self:kill(victim)
     for _, m in ipairs(peers) do self:kill(m) end
-    start { victim }
-    start(away)
+    kit.start { victim }
+    kit.start(away)
     c:heal()
-    self:write(stage.elect({ victim, table.unpack(away) }, 5 * E))
+    self:write(kit.elect({ victim, table.unpack(away) }, 5 * E))
     return
   end
 
@@ -220,22 +218,23 @@ end
 function round:prepare_victim()
   if not (self.steps and has_spare(self.c) and self.c:tolerates("crash_all") and random(2) == 1) then
     self:write(self.leader)
-    return choose(operator.in_service(self.c))
+    return choose(kit.in_service(self.c))
   end
-  local behind = sides.minority(self.c, { table.unpack(self.followers, 2) }, self:voters())
+  local behind = kit.minority(self.c, { table.unpack(self.followers, 2) }, self:voters())
   for _, m in ipairs(behind) do self:kill(m) end
   self:write(self.leader)
   self:send_writes(self.leader, 2)
   sleep(random() * 10*ms)
   self:kill(self.leader)
-  start(behind)
+  kit.start(behind)
   return self.followers[1]
 end
 
 ---@class swarm.recovery
 ---@field applies fun(c: faultline.cluster): any
 ---@field rounds integer after the rehearsal
----@field is_new_cluster? boolean each round replaces the cluster, so the workloads follow the last one
+---@field is_new_cluster? boolean each round replaces the cluster, so no client or dimension may run meanwhile
+---@field dimensions? string[] those that its interruptions can take; default: all
 ---@field strikes_each_disk_step? boolean one round for each, and none for a log line
 ---@field run fun(on: swarm.round)
 
@@ -251,7 +250,7 @@ all.start = {
       if random(3) == 1 and on.c:tolerates("stop") then shut_down { victim } else on:kill(victim) end
       is_struck = on:recover({
         subjects = { victim }, within = 2 * E,
-        begin = function() start { victim } end, is_done = function() return follows(victim) end,
+        begin = function() kit.start { victim } end, is_done = function() return follows(victim) end,
       }, { "stop", "stop", "kill" }) or is_struck
     end
     on:depend_on(is_struck and victim)
@@ -263,8 +262,8 @@ all.shutdown = {
   run = function(on)
     local victim, is_struck = on:prepare_victim(), false
     for _ = 1, on.steps and random(3) or 1 do
-      start { victim }
-      stage.await(2 * E, function() return follows(victim) end)
+      kit.start { victim }
+      kit.await(2 * E, function() return follows(victim) end)
       is_struck = on:recover({
         subjects = { victim }, within = SHUTDOWN,
         begin = function() if victim.alive then victim:stop() end end, is_done = function() return not victim.alive end,
@@ -279,16 +278,16 @@ all.shutdown = {
 ---@param rest faultline.member[]
 ---@return faultline.member? leader
 function round:leave_behind(rest)
-  local leader, interval = stage.elect(rest), self.swarm.world.cluster.snapshot_entries
+  local leader, interval = kit.elect(rest), self.swarm.world.cluster.snapshot_entries
   if not self:write(leader) and offers("registers") then return nil end
-  if self.number == 1 and self.swarm.kinds and leader then passage.change(self.swarm.kinds, leader) end
+  if self.number == 1 and self.swarm.path_state and leader then passage.change(self.swarm.path_state, leader) end
   for _ = 1, offers("registers") and interval <= 20 and interval + 5 or 0 do
     if not self.clients[leader.name]:put("filler", unique_value()) then break end
   end
   if not self.habits.compacts then return leader end
   shut_down(rest)
-  start(rest)
-  return stage.elect(rest)
+  kit.start(rest)
+  return kit.elect(rest)
 end
 
 all["catch-up"] = {
@@ -299,10 +298,10 @@ all["catch-up"] = {
     on:send_writes(victim, 3) -- A leader keeps these in its log, although they can never commit.
     sleep(E / 10)
     if on.habits.restarts then on:kill(victim) end
-    on.leader = on:leave_behind(setup.others(operator.in_service(c), victim))
+    on.leader = on:leave_behind(kit.others(kit.in_service(c), victim))
     if not on.leader then return end
 
-    start { victim }
+    kit.start { victim }
     sleep(E / 4) -- The member finishes its start before it reaches a peer.
     local joined
     on:depend_on(on:recover({
@@ -320,10 +319,10 @@ all["catch-up"] = {
 ---@param on swarm.round
 local function tear_one_write(on)
   local victim = on.followers[1]
-  local tear = at("before:sync", { member = victim, nth = 1 }, stage.tear)
+  local tear = at("before:sync", { member = victim, nth = 1 }, kit.tear)
   local size = on.swarm.world.value_size or 0
-  if size > 0 then on.clients[on.leader.name]:put("torn", padded_value(size)) else on:write(on.leader) end
-  stage.await(E, function() return not victim.alive end)
+  if size > 0 then on.clients[on.leader.name]:put("torn", kit.padded_value(size)) else on:write(on.leader) end
+  kit.await(E, function() return not victim.alive end)
   tear:cancel()
   recovery_step(on.recovery, "before:sync", not victim.alive)
   on:depend_on(not victim.alive and victim or nil, true)
@@ -339,7 +338,7 @@ local function tear_backlog(on)
   on:write_sizes(on.leader, size > 0 and 10 or 20, size)
   sleep(4 * E) -- The leader gives up the single messages that it has queued for the member.
   on.c:isolate(victim)
-  start { victim }
+  kit.start { victim }
   sleep(E / 4) -- The member finishes its start before it reaches a peer.
 
   local synced_bytes, sync_count = victim.disk_used, 0
@@ -349,7 +348,7 @@ local function tear_backlog(on)
     if has_grown or sync_count == 4 then victim:power_off { tear = "sector" } end
   end)
   on.c:heal()
-  stage.await(4 * E, function() return not victim.alive end)
+  kit.await(4 * E, function() return not victim.alive end)
   tear:cancel()
 
   reached("a power loss left a hole in the records of a catch-up", not victim.alive)
@@ -374,7 +373,7 @@ local function on_failing_disk(kind, point)
   local function run(on)
     local victim = on.followers[1] -- A follower comes first, because its reply proves the mistake.
     if on.number % 2 == 1 then victim = on.leader end
-    local away = sides.minority(on.c, setup.others(on.followers, victim), on:voters())
+    local away = kit.minority(on.c, kit.others(on.followers, victim), on:voters())
     for _, m in ipairs(away) do on:kill(m) end
 
     local has_tried = false
@@ -384,7 +383,7 @@ local function on_failing_disk(kind, point)
     end
     disk_errors.begin(victim, kind, 1)
     on:send_writes(on.leader, kind == "disk_full" and 6 or 1)
-    stage.await(E / 2, function() return not victim.alive end)
+    kit.await(E / 2, function() return not victim.alive end)
     for _, witness in ipairs(witnesses) do witness:cancel() end
     recovery_step(on.recovery, "before:" .. point:match "%a+", has_tried)
 
@@ -395,7 +394,7 @@ local function on_failing_disk(kind, point)
   end
 
   return {
-    applies = function(c) return can_lose_pages(c) and setup.has(disk_errors.tolerated(c), kind) end,
+    applies = function(c) return can_lose_pages(c) and kit.has(disk_errors.tolerated(c), kind) end,
     rounds = 1, run = run,
   }
 end
@@ -410,7 +409,7 @@ all["unsynced write"] = {
   applies = can_lose_pages, rounds = 1,
   run = function(on)
     local victim = on.followers[1]
-    local away = sides.minority(on.c, setup.others(on.followers, victim), on:voters())
+    local away = kit.minority(on.c, kit.others(on.followers, victim), on:voters())
     for _, m in ipairs(away) do on:kill(m) end
 
     local crash = at("before:sync", { member = victim, nth = 1 }, function() victim:crash() end)
@@ -420,7 +419,7 @@ all["unsynced write"] = {
     crash:cancel()
     recovery_step(on.recovery, "before:sync", not victim.alive)
 
-    start { victim }
+    kit.start { victim }
     reached(CUT_AFTER_ACKNOWLEDGEMENT, write:await() or false)
     if victim.alive then victim:power_off() end
     on:leave_to(victim, away)
@@ -436,15 +435,15 @@ all["return of a leader"] = {
   rounds = 8, strikes_each_disk_step = true,
   run = function(on)
     local victim = on.leader
-    for _, m in ipairs(sides.minority(on.c, on.followers, on:voters())) do on:kill(m) end
+    for _, m in ipairs(kit.minority(on.c, on.followers, on:voters())) do on:kill(m) end
     on:write(victim)
     for _, m in ipairs(on.followers) do on:kill(m) end
     on:send_writes(victim, 2)
     sleep(E / 10)
     if not victim.alive then return end
     victim:pause()
-    start(on.followers)
-    on.leader = stage.elect(on.followers)
+    kit.start(on.followers)
+    on.leader = kit.elect(on.followers)
     if not on:write(on.leader) then return end
 
     local is_struck = on:recover({
@@ -454,7 +453,7 @@ all["return of a leader"] = {
     if not is_struck then return end
 
     on.c:isolate(victim) -- It campaigns, and so shows its log before a leader refills it.
-    start { victim }
+    kit.start { victim }
     sleep(E)
     on.c:heal()
     on:depend_on(victim)
@@ -471,7 +470,7 @@ all["change of leader"] = {
     end
     local victim = on:recover({
       subjects = on.followers, within = 8 * E,
-      begin = depose, is_done = function() return stage.leader_among(on.followers) end,
+      begin = depose, is_done = function() return kit.leader_among(on.followers) end,
     }, { "kill", "kill", "tear", "stop", "stall", "hold" })
     on.leader = choose { on.leader, choose(on.followers) } -- The old leader may be the one whose vote counts.
     on:depend_on(victim)
@@ -480,6 +479,7 @@ all["change of leader"] = {
 
 all["change of membership"] = {
   applies = function(c) return offers("change") and has_spare(c) end, rounds = 2,
+  dimensions = {}, -- The acting member may leave, and a healed cluster must make the change.
   run = function(on)
     local swarm = on.swarm
     local function is_done() return not swarm.is_changing end
@@ -488,8 +488,8 @@ all["change of membership"] = {
       within = 30 * E, begin = function() operator.change_members(swarm) end, is_done = is_done,
     }, { "kill", "kill", "tear", "stop", "source", "stall", "hold" })
     sleep(random() * E)
-    faults.heal(swarm)
-    swarm.is_stuck = not stage.await(60 * E, is_done)
+    swarm:heal()
+    swarm.is_stuck = not kit.await(60 * E, is_done)
     if not swarm.is_stuck then on:depend_on(victim) end
   end,
 }
@@ -500,10 +500,10 @@ function round:found_cluster(begin)
   local c = self.c
   self.is_first_start = true
   local victim = self:recover({
-    within = 30 * E, begin = begin, is_done = function() return operator.is_led(c) end,
+    within = 30 * E, begin = begin, is_done = function() return kit.is_led(c) end,
   }, { "kill", "kill", "stop", "stall", "hold" })
-  faults.heal(self.swarm)
-  self.swarm.is_stuck = not operator.recovers(c)
+  self.swarm:heal()
+  self.swarm.is_stuck = not audits.recovers(c)
   if self.swarm.is_stuck then return end
   for _, m in ipairs(c:members { removed = true }) do
     self.clients[m.name] = c:client { endpoints = m, timeout = E, reconnect = 1*s }
@@ -513,19 +513,16 @@ function round:found_cluster(begin)
 end
 
 all.bootstrap = {
-  applies = function() return offers("bootstrap") end, rounds = 3, is_new_cluster = true,
+  applies = function() return offers("bootstrap") end, rounds = 3, is_new_cluster = true, dimensions = {},
   run = function(on)
-    for _, m in ipairs(on.c:members { removed = true }) do
-      if m.alive then m:crash() end
-      m:wipe()
-    end
+    kit.wipe(on.c:members { removed = true })
     local token = offers("token") and ("again%d"):format(now() // 1) or nil
     on:depend_on(on:found_cluster(function() on.c:bootstrap { token = token } end))
   end,
 }
 
 all.restore = {
-  applies = function() return offers("backup") end, rounds = 2, is_new_cluster = true,
+  applies = function() return offers("backup") end, rounds = 2, is_new_cluster = true, dimensions = {},
   run = function(on)
     local c, is_over = on.c, false
     local verify = operator.write_last(c, on.leader)
@@ -538,7 +535,7 @@ all.restore = {
         is_over = true
       end)
     end)
-    stage.await(60 * E, function() return is_over end)
+    kit.await(60 * E, function() return is_over end)
     if on.swarm.is_stuck then return end
     verify()
     on:depend_on(victim)
@@ -554,8 +551,7 @@ recoveries.SLOT_COUNT = #SLOTS
 
 ---@return string? given
 function recoveries.declare()
-  local values = { "none", "compaction" } -- programs/snapshots.lua has the second.
-  for name in pairs(all) do values[#values + 1] = name end
+  local values = { "none", "compaction", table.unpack(choices.keys(all)) } -- snapshots.lua has the second.
   return declare_param("recovery", { values = values })
 end
 
@@ -595,16 +591,21 @@ function recoveries.run(swarm, name, round_count)
   reached("a write needed a member whose recovery was interrupted", false)
   recovery_step(name)
 
-  local function leader() return c:leader() or operator.in_service(c)[1] end
+  local function leader() return c:leader() or kit.in_service(c)[1] end
   if not recovery.is_new_cluster then
-    swarm.kinds = swarm.kinds or passage.make(swarm, { voters = c:members { removed = true }, via = leader() })
-    passage.change(swarm.kinds, leader())
+    local voters = c:members { removed = true }
+    swarm.path_state = swarm.path_state or passage.make(swarm, { voters = voters, via = leader() })
+    passage.change(swarm.path_state, leader())
   end
 
   local learned
   for number = 0, param("rounds", round_count or recovery.rounds) do
-    local on = setmetatable(stage.new(swarm, leader()), round)
-    on.recovery, on.number, on.steps, on.habits, on.is_first_start = name, number, learned, habits, false
+    local function begin_round()
+      local on = setmetatable(stage.new(swarm, leader()), round)
+      on.recovery, on.number, on.steps, on.habits, on.is_first_start = name, number, learned, habits, false
+      return on
+    end
+    local on = begin_round()
     if number == 0 then
       steps.ignore(c, function()
         on:write(on.leader)
@@ -612,15 +613,21 @@ function recoveries.run(swarm, name, round_count)
       end)
     end
     note(("%s of a %s"):format(learned and "interruption" or "rehearsal", name))
-    recovery.run(on)
+    local m, taken = on.followers[1] or on.leader, number > 0 and (recovery.dimensions or dimensions.all_but()) or {}
+    dimensions.around(swarm, taken, m, function(varied, is_repeat)
+      if is_repeat then on = begin_round() end
+      if kit.has(on.followers, m) then on.followers = { m, table.unpack(kit.others(on.followers, m)) } end
+      on.has_errors = varied.errors
+      recovery.run(on)
+      swarm:heal()
+    end)
     for place = recovery.strikes_each_disk_step and on.learned and #on.learned or 0, 1, -1 do
       if steps.is_line(on.learned[place]) then table.remove(on.learned, place) end
     end
     learned = learned or on.learned
     for _, step in ipairs(on.learned or {}) do recovery_step(name, step, false) end
 
-    faults.heal(swarm)
-    swarm.is_stuck = swarm.is_stuck or not operator.recovers(c)
+    swarm.is_stuck = swarm.is_stuck or not audits.recovers(c)
     if swarm.is_stuck then break end
     if learned and #learned == 0 then
       recovery_step(name, nil, true)
@@ -629,37 +636,37 @@ function recoveries.run(swarm, name, round_count)
     if recovery.strikes_each_disk_step and learned and number >= #learned then break end
   end
 
-  if swarm.kinds and not swarm.is_stuck then -- The last victim often leads by now.
-    swarm.kinds:forget_clients(c:members { removed = true })
-    passage.use(swarm.kinds, leader())
+  if swarm.path_state and not swarm.is_stuck then -- The last victim often leads by now.
+    swarm.path_state:forget_clients(c:members { removed = true })
+    passage.use(swarm.path_state, leader())
   end
   return true
 end
 
--- Returns the group of recoveries that a seed runs in place of its other faults, if it has one.
----@param c faultline.cluster
----@return ("logs"|"disks")?
-function recoveries.draw_group(c)
-  if not (offers("crash") and all["return of a leader"].applies(c)) then return nil end
-  local disks = can_lose_pages(c) and "disks"
-  return choose_in_turn { "logs", disks, false, "logs", false, false, disks, false, "logs" } or nil
-end
-
--- These recoveries need no workloads, so a seed has time for a whole group. The second has seeds of its own, because
--- many servers have a bug there, which would end the run before the final reads.
+-- These recoveries need no workloads, so a seed has time for a whole group. `disks` has seeds of its own, because many
+-- servers have a bug there, which would end the run before the final reads.
 local GROUPS = {
   logs = { "torn write", "return of a leader", "failed sync" },
   disks = { "unsynced write", "failed write", "full disk" },
 }
 
----@param swarm swarm.state
----@param group "logs"|"disks"
-function recoveries.run_group(swarm, group)
-  local list = GROUPS[group]
-  if group == "disks" then list = shuffle { table.unpack(list) } end
-  for _, name in ipairs(list) do
-    if not swarm.is_stuck and all[name].applies(swarm.c) then recoveries.run(swarm, name) end
+---@type fun(swarm: swarm.state, names: string[], round_count: integer?)
+function recoveries.run_each(swarm, names, round_count)
+  for _, name in ipairs(names) do
+    if not swarm.is_stuck and all[name].applies(swarm.c) then recoveries.run(swarm, name, round_count) end
   end
 end
+
+---@type swarm.case
+recoveries.GROUPS = {
+  applies = function(c) return offers("crash") and all["return of a leader"].applies(c) end,
+  turn = function(c)
+    local disks = can_lose_pages(c) and "disks"
+    return choose_in_turn { "logs", disks, false, "logs", false, false, disks, false, "logs" }
+  end,
+  run = function(swarm, group)
+    recoveries.run_each(swarm, group == "disks" and shuffle { table.unpack(GROUPS.disks) } or GROUPS.logs)
+  end,
+}
 
 return recoveries

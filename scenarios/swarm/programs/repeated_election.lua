@@ -4,12 +4,9 @@
 --     the leader's side goes down ─▶ the others elect ─▶ the voters die before the winner's first entry
 --       ─▶ the winner takes writes ─▶ the voters return with the old leader's side, and serve ─▶ the winner returns
 
-local compound = require "faults.compound"
 local disk_errors = require "programs.disk_errors"
+local kit = require "toolkit"
 local quorums = require "programs.quorums"
-local setup = require "sequences.setup"
-local sides = require "sides"
-local stage = require "programs.stage"
 
 local repeated_election = {}
 
@@ -20,7 +17,7 @@ local WRITE_COUNT = 12 -- These take more places in the winner's log than the ne
 ---@param c faultline.cluster
 ---@return boolean
 local function applies(c)
-  return offers("leader") and stage.can_kill() and c:tolerates("crash_all") and c:spare() > 0
+  return offers("leader") and kit.can_kill() and c:tolerates("crash_all") and c:spare() > 0
 end
 
 -- Returns the winner, if there is one. Its voters are down by then.
@@ -31,10 +28,10 @@ local function elect_and_kill_voters(quorum, faulty)
   local winner
   local trigger = at("role:leader", { member = quorum, nth = 1 }, function(m)
     winner = m
-    stage.kill(setup.others(quorum, m, faulty))
+    kit.kill(kit.others(quorum, m, faulty))
     if faulty and faulty ~= m then disk_errors.take_down(faulty) end
   end)
-  stage.await(4 * E, function() return winner or faulty and not faulty.alive end)
+  kit.await(4 * E, function() return winner or faulty and not faulty.alive end)
   trigger:cancel()
   return winner
 end
@@ -44,28 +41,28 @@ end
 ---@param may_fail_disk boolean
 local function run_round(on, voters, may_fail_disk)
   local c = on.c
-  local followers = shuffle(setup.others(voters, on.leader))
-  local quorum = sides.bare_quorum(c, table.move({ on.leader }, 1, 1, #followers + 1, followers))
-  if setup.has(quorum, on.leader) then return end
+  local followers = shuffle(kit.others(voters, on.leader))
+  local quorum = kit.bare_quorum(c, kit.with(followers, on.leader))
+  if kit.has(quorum, on.leader) then return end
 
   sleep(E / 4) -- All logs become equal.
-  stage.kill(setup.others(voters, table.unpack(quorum)))
-  local faulty = may_fail_disk and setup.has(disk_errors.tolerated(c), "disk_error") and quorum[1] or nil
+  kit.kill(kit.others(voters, table.unpack(quorum)))
+  local faulty = may_fail_disk and kit.has(disk_errors.tolerated(c), "disk_error") and quorum[1] or nil
   if faulty then disk_errors.begin(faulty, "disk_error", 1) end
   local winner = elect_and_kill_voters(quorum, faulty)
   if faulty and (faulty == winner or not winner) then disk_errors.take_down(faulty) end
 
   reached(STATE, winner ~= nil)
-  local rest = setup.others(voters, winner)
+  local rest = kit.others(voters, winner)
   if winner then
     on:offer(winner, WRITE_COUNT)
     sleep(on.round_trip + E / 25)
     c:turn(rest, { steps = 0, lose = true })
   end
-  compound.revive(setup.others(rest, table.unpack(quorum)))
+  kit.revive(kit.others(rest, table.unpack(quorum)))
   sleep(E / 10) -- The old leader's side is then a little more likely to campaign first.
-  compound.revive(voters)
-  if faulty then disk_errors.restart(faulty) end
+  kit.revive(voters)
+  if faulty then kit.start { faulty } end
 
   for _, m in ipairs(voters) do on:doubt(m) end
   if winner and on:serve(rest) then on:make_lead(winner, rest) end

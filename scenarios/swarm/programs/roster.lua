@@ -2,13 +2,10 @@
 -- A member with a wrong configuration either needs too many peers, which a bare quorum shows, or too few, which a
 -- partition shows to the checkers.
 
+local audits = require "audits"
 local compaction_requests = require "programs.compaction_requests"
-local compound = require "faults.compound"
-local operator = require "programs.operator"
+local kit = require "toolkit"
 local quorums = require "programs.quorums"
-local setup = require "sequences.setup"
-local sides = require "sides"
-local stage = require "programs.stage"
 
 local FILLER_COUNT, WAVE = 120, 8 -- Twice the threshold that the manual recommends for a compaction.
 local SPLIT_ELECTIONS = 6
@@ -31,7 +28,7 @@ end
 ---@return faultline.member # any voter if the driver names no leader
 function roster:leader()
   local leader = self.c:leader()
-  return setup.has(self.voters, leader) and leader or choose(self.voters)
+  return kit.has(self.voters, leader) and leader or choose(self.voters)
 end
 
 function roster:heal()
@@ -39,7 +36,7 @@ function roster:heal()
   for _, m in ipairs(self.voters) do
     if m.paused then m:resume() end
   end
-  compound.revive(self.voters)
+  kit.revive(self.voters)
 end
 
 -- Connects only these voters until they have served, and reads the old keys.
@@ -50,7 +47,7 @@ function roster:serve(members)
     self.is_stuck = not self.quorums:serve(members, { lose = true })
     self.c:turn(self.c:members { removed = true }, { steps = 0, lose = true })
   else
-    self.is_stuck = not operator.recovers(self.c)
+    self.is_stuck = not audits.recovers(self.c)
   end
 end
 
@@ -64,10 +61,10 @@ function hindrances.none() end
 
 function hindrances.isolate_leader(on) on.c:isolate(on:leader()) end
 
-function hindrances.isolate_follower(on) on.c:isolate(choose(setup.others(on.voters, on:leader()))) end
+function hindrances.isolate_follower(on) on.c:isolate(choose(kit.others(on.voters, on:leader()))) end
 
 function hindrances.kill_leader(on)
-  if stage.can_kill() then stage.kill { on:leader() } end
+  if kit.can_kill() then kit.kill { on:leader() } end
 end
 
 ---@param hindrance? string default: any
@@ -101,7 +98,7 @@ end
 ---@param hindrance? string
 function roster:remove(m, hindrance)
   if self.is_stuck then return end
-  self.voters = setup.others(self.voters, m)
+  self.voters = kit.others(self.voters, m)
   if not self:under_fault(hindrance, function() return self.c:remove_member(m) end) then self:insist_on_removal(m) end
 end
 
@@ -152,8 +149,8 @@ function roster:write_past_compaction()
 end
 
 function roster:restart_all()
-  if self.is_stuck or not (stage.can_kill() and self.c:tolerates("crash_all")) then return end
-  stage.reboot(self.voters)
+  if self.is_stuck or not (kit.can_kill() and self.c:tolerates("crash_all")) then return end
+  kit.reboot(self.voters)
   for _, m in ipairs(self.voters) do self.quorums:doubt(m) end
   self:serve(self.voters)
 end
@@ -181,16 +178,14 @@ end
 ---@param first faultline.member[] the voters that should be in it, as far as it needs them
 ---@return faultline.member[] # a bare quorum
 function roster:quorum_with(first)
-  local order = { table.unpack(first) }
-  for _, m in ipairs(shuffle(setup.others(self.voters, table.unpack(first)))) do table.insert(order, m) end
-  return sides.bare_quorum(self.c, order)
+  return kit.bare_quorum(self.c, kit.join(first, shuffle(kit.others(self.voters, table.unpack(first)))))
 end
 
 ---@param first faultline.member[] as for `quorum_with`
 function roster:test_quorum_of(first)
   if self.is_stuck then return end
   local quorum = self:quorum_with(first)
-  local rest = setup.others(self.c:members { removed = true }, table.unpack(quorum))
+  local rest = kit.others(self.c:members { removed = true }, table.unpack(quorum))
   self:write_on_both_sides(quorum, rest)
   self:serve(quorum)
 end

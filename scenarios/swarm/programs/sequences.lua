@@ -1,11 +1,10 @@
 -- Scripted sequences for any replicated server. Each leads to a state that a safety argument of consensus is about,
 -- and that independent faults rarely reach. sequences/quorums.lua has the counterparts for cores.
 
+local audits = require "audits"
 local choices = require "choices"
-local compound = require "faults.compound"
 local dimensions = require "dimensions"
-local faults = require "faults"
-local setup = require "sequences.setup"
+local kit = require "toolkit"
 local stage = require "programs.stage"
 
 ---@class swarm.server_sequence
@@ -15,7 +14,7 @@ local stage = require "programs.stage"
 ---@field kills? boolean
 ---@field since? integer the first version of etcd that it suits, such as 3005014
 ---@field loses_data? boolean only the first pass, or the user, chooses it
----@field has_dimensions? boolean it expects nothing, so it bears further load and faults
+---@field dimensions? string[] those that it can take
 ---@field applies? fun(swarm: swarm.state): any
 ---@field run fun(on: swarm.stage): any returns whether it reached the state
 
@@ -31,7 +30,7 @@ all.largest_minority = {
     on:separate(far)
     on:keep_reading(near)
     on:send_writes(on.leader, choose { 0, 2 })
-    local has_written = on:write(stage.elect(far))
+    local has_written = on:write(kit.elect(far))
     on:send_reads(near)
     on:send_writes(on.leader, 2)
     sleep(E)
@@ -51,7 +50,7 @@ all.paused_leader = {
     for _, m in ipairs(near) do m:pause() end
     sleep(E / 10)
     on:separate(far)
-    local has_written = on:write(stage.elect(far))
+    local has_written = on:write(kit.elect(far))
     on:send_reads(near)
     sleep(E / 10)
     for _, m in ipairs(near) do m:resume() end
@@ -70,11 +69,11 @@ all.switch_sides = {
     local near, far = on:split()
     on:separate(far)
     if random(2) == 1 then on.leader:pause() end
-    local new = stage.elect(far)
+    local new = kit.elect(far)
     local has_written = on:write(new)
-    local pivots = { table.unpack(setup.others(far, new), 1, #far - #near) }
-    stage.reboot(pivots)
-    on:separate(setup.others(far, table.unpack(pivots)))
+    local pivots = { table.unpack(kit.others(far, new), 1, #far - #near) }
+    kit.reboot(pivots)
+    on:separate(kit.others(far, table.unpack(pivots)))
     if on.leader.paused then
       sleep(E / 2)
       on.leader:resume()
@@ -95,11 +94,11 @@ all.bare_quorum = {
     on:separate(quorum)
     sleep(choose { 0, 2 * E }) -- The others may raise their terms.
     local has_written = on:write(on.leader)
-    stage.kill(quorum)
+    kit.kill(quorum)
     on.c:heal()
     local witnesses = { table.unpack(quorum, #behind + 1) }
-    local next_quorum = table.move(behind, 1, #behind, #witnesses + 1, { table.unpack(witnesses) })
-    compound.revive(witnesses)
+    local next_quorum = kit.join(witnesses, behind)
+    kit.revive(witnesses)
     on:elect_others(next_quorum, witnesses)
     on:send_reads(next_quorum)
     sleep(E / 4)
@@ -114,13 +113,13 @@ all.longer_log_older_term = {
     local near, far = on:split()
     on:separate(far)
     on:send_writes(on.leader, random(20, 40))
-    local new = stage.elect(far)
+    local new = kit.elect(far)
     if not on:write(new) then return false end
-    local voters = setup.others(far, new)
+    local voters = kit.others(far, new)
     on:separate { new }
-    stage.reboot(voters)
-    local has_written = on:write(on:elect_others(setup.others(on.c:members(), new), voters))
-    if random(2) == 1 then stage.reboot(near) end -- The overwritten entries must not return from the disk.
+    kit.reboot(voters)
+    local has_written = on:write(on:elect_others(kit.others(on.c:members(), new), voters))
+    if random(2) == 1 then kit.reboot(near) end -- The overwritten entries must not return from the disk.
     return has_written
   end,
 }
@@ -136,7 +135,7 @@ all.unannounced_commit = {
     at("role:leader", { member = on.followers, nth = 1 }, function()
       if not on.is_over then on:keep_reading(on.followers, E / 25) end
     end)
-    local new = stage.elect(on.followers)
+    local new = kit.elect(on.followers)
     sleep(E / 3)
     return has_written and new
   end,
@@ -149,7 +148,7 @@ all.unannounced_commit = {
 local function campaign_apart(on)
   local c, voters = on.c, shuffle(on.c:members())
   local rivals = { table.remove(voters), table.remove(voters) }
-  for _, m in ipairs(voters) do c:cut(m, setup.others(c:members(), m)) end
+  for _, m in ipairs(voters) do c:cut(m, kit.others(c:members(), m)) end
   for _, m in ipairs(rivals) do c:hold(m, voters) end
   for i, m in ipairs(rivals) do c:cut(m, rivals[3 - i]) end
   sleep(random(2.1, 3.0) * E)
@@ -159,7 +158,7 @@ local function campaign_apart(on)
   for _, m in ipairs(rivals) do on:send_writes(m, 1) end
   sleep(E)
   c:heal()
-  return on:write(stage.elect(c:members()))
+  return on:write(kit.elect(c:members()))
 end
 
 -- All requests for votes arrive together, and a voter may restart between two of them.
@@ -170,16 +169,16 @@ all.rival_candidates = {
     local c, members = on.c, on.c:members()
     -- On etcd, the checkers see each vote.
     if #members > 2 and not offers("revisions") and random(3) > 1 then return campaign_apart(on) end
-    for _, m in ipairs(members) do c:hold(m, setup.others(members, m)) end
+    for _, m in ipairs(members) do c:hold(m, kit.others(members, m)) end
     sleep(random(2.1, 3.0) * E)
     c:heal()
-    if random(2) == 1 and stage.can_kill() then
+    if random(2) == 1 and kit.can_kill() then
       sleep(random() * 6 * on.swarm.world.network.latency[2])
-      stage.reboot { choose(members) }
+      kit.reboot { choose(members) }
     end
     sleep(E / 4)
     for _, m in ipairs(members) do on:send_writes(m, 1) end
-    return on:write(stage.elect(members))
+    return on:write(kit.elect(members))
   end,
 }
 
@@ -196,15 +195,15 @@ all.no_quorum = {
       on:send_writes(far[1], 1)
       sleep(E)
     end
-    return not (offers("revisions") and stage.leader_among(on:voters())) -- etcd's leader notices, and steps down.
+    return not (offers("revisions") and kit.leader_among(on:voters())) -- etcd's leader notices, and steps down.
   end,
 }
 
-for _, sequence in pairs(all) do sequence.has_dimensions = true end
+-- These expect nothing, so they bear further load and faults. But they need all members, and kill none at a step.
+for _, sequence in pairs(all) do sequence.dimensions = dimensions.all_but("down", "errors") end
 for name, sequence in pairs(require "faults.lasting") do all[name] = sequence end
 
 local given -- The user's sequences, each of which some seed must run.
-local drawn_dimensions, previous_name ---@type swarm.dimensions, string?
 
 -- Declares the parameter `sequence`. Call it once all sequences are defined.
 ---@return string? given
@@ -218,9 +217,9 @@ end
 ---@return boolean
 local function applies(swarm, name)
   local sequence = all[name]
-  if sequence.kills and not stage.can_kill() then return false end
+  if sequence.kills and not kit.can_kill() then return false end
   for _, kind in ipairs(sequence.faults or {}) do
-    if not stage.allows(kind) then return false end
+    if not kit.allows(kind) then return false end
   end
   return sequence.voters <= swarm.world.cluster.members and (not sequence.applies or sequence.applies(swarm))
 end
@@ -240,28 +239,8 @@ end
 ---@param kinds string[]? nil allows all that the server tolerates
 ---@return string[] # the sequences that remain
 function sequences.restrict(swarm, kinds)
-  if not given then stage.chosen_faults = kinds end
-  local remaining = {}
-  for _, name in ipairs(given and {} or choices.keys(all)) do
-    if applies(swarm, name) then table.insert(remaining, name) end
-  end
-  return remaining
-end
-
----@param c faultline.cluster
----@param drawn string[]
----@param may_vary boolean the seed may draw dimensions
----@return string[] # those, unless the parameter replaces them
-function sequences.choose(c, drawn, may_vary)
-  local chosen, varied = {}, nil
-  for name in param("sequence", #drawn > 0 and table.concat(drawn, ",") or "none"):gmatch "[^,]+" do
-    if name ~= "none" then chosen[#chosen + 1] = name end
-    if name ~= "none" and all[name].has_dimensions then varied = varied or #chosen end
-  end
-
-  drawn_dimensions = dimensions.draw(c, varied and may_vary and not offers("native") and "sequences" or nil)
-  if varied and drawn_dimensions.repetition == "twice" then table.insert(chosen, varied, chosen[varied]) end
-  return chosen
+  if not given then kit.chosen_faults = kinds end
+  return kit.filter(given and {} or choices.keys(all), function(name) return applies(swarm, name) end)
 end
 
 -- With a driver, the caller has waited for the cluster to recover.
@@ -271,21 +250,19 @@ end
 function sequences.run(swarm, name)
   local c, sequence = swarm.c, all[name]
   reached(sequence.state, false)
-  if offers("revisions") then c:await_healthy { within = 60*s + 60 * E } end
+  if offers("revisions") then audits.recovers(c) end
   local on = stage.new(swarm, c:leader() or c[1]) -- A driver need not name a leader.
   local can_run = applies(swarm, name) and #on.followers + 1 >= sequence.voters
   if given then param_used("sequence", name, can_run) end
   if not can_run then return record("skipped_sequences", 1) end
   note("sequence " .. name)
-  on:write(on.leader)
-  if sequence.has_dimensions then drawn_dimensions:begin_transition(on.leader, on:voters(), {}) end
-  if name == previous_name then dimensions.count("repetition", true) end
-  previous_name = name
-  local is_reached = sequence.run(on)
-  reached(sequence.state, is_reached or false)
-  on.is_over = true
-  faults.heal(swarm)
-  drawn_dimensions:finish()
+  local is_reached = dimensions.around(swarm, sequence.dimensions, on.leader, function(_, is_repeat)
+    if is_repeat then on = stage.new(swarm, c:leader() or c[1]) end
+    local has_reached = on:play(sequence)
+    reached(sequence.state, has_reached or false)
+    swarm:heal()
+    return has_reached
+  end)
   return is_reached
 end
 

@@ -1,16 +1,13 @@
 -- A cluster whose snapshots are under test: its keys, the members that it has left behind, and the boot that leads it
 -- to just before a compaction. programs/snapshots.lua has what each seed then does.
 
+local audits = require "audits"
 local compaction = require "programs.compaction"
 local compaction_requests = require "programs.compaction_requests"
 local compaction_search = require "programs.compaction_search"
-local compound = require "faults.compound"
-local operator = require "programs.operator"
+local kit = require "toolkit"
 local passage = require "paths.passage"
 local quorums = require "programs.quorums"
-local setup = require "sequences.setup"
-local sides = require "sides"
-local stage = require "programs.stage"
 
 local LARGE_COUNT = 10 -- Their snapshot needs several chunks on most servers.
 local OVERWRITE_COUNT = 10 * LARGE_COUNT -- These values outweigh a few snapshots.
@@ -70,7 +67,7 @@ function cluster:require_service(members)
   if self.has_spare then
     self.quorums.leader = self.c:turn(members) or nil
   else
-    self.quorums.leader = operator.recovers(self.c) and (self.c:leader() or members[1]) or nil
+    self.quorums.leader = audits.recovers(self.c) and (self.c:leader() or members[1]) or nil
   end
   self.is_stuck = self.is_stuck or not self.quorums.leader
 end
@@ -86,7 +83,7 @@ function cluster:require_read(members)
     self.is_stuck = not self.c:turn(members, options)
   else
     self.reader = self.reader or self.c:client { timeout = E }
-    stage.await(math.max(READ_PATIENCE_ELECTIONS * E, READ_PATIENCE_MIN), function()
+    kit.await(math.max(READ_PATIENCE_ELECTIONS * E, READ_PATIENCE_MIN), function()
       sleep(E / 2)
       return self.reader:get("changed") ~= false
     end)
@@ -106,7 +103,7 @@ end
 function cluster:send(key, value)
   self.write_count = self.write_count + 1
   self:maybe_request_compaction()
-  if not setup.has(self.quorums.keys, key) then table.insert(self.quorums.keys, key) end
+  if not kit.has(self.quorums.keys, key) then table.insert(self.quorums.keys, key) end
   if not value then return self.quorums:send(self.quorums.leader, "delete", key) end
   return self.quorums:send(self.quorums.leader, "put", key, value)
 end
@@ -174,7 +171,7 @@ function cluster:fill_until(members, has_compacted)
   local bytes_max = self:bytes_so_far() + BYTES_MAX
   for _, count in ipairs { FEW_WRITES, 2 * self.interval } do
     self:fill(members, count, function() return has_compacted() or self:bytes_so_far() > bytes_max end)
-    stage.await(TIMER_MAX, has_compacted)
+    kit.await(TIMER_MAX, has_compacted)
   end
 end
 
@@ -233,7 +230,7 @@ end
 ---@param members faultline.member[]
 ---@param kind? string of the fault
 function cluster:leave_behind(members, kind)
-  self.behind, self.holders = members, setup.others(self.c:members(), table.unpack(members))
+  self.behind, self.holders = members, kit.others(self.c:members(), table.unpack(members))
   for _, m in ipairs(members) do
     local fault = self.c:inject(kind or self.c:tolerates("crash") and "crash" or "isolate", { on = m })
     self.absences[#self.absences + 1] = fault or nil
@@ -260,10 +257,8 @@ end
 -- Many servers keep entries in memory beside a snapshot. After a restart, they must send the snapshot itself.
 function cluster:forget_entries()
   if self.is_stuck or not self.c:tolerates("crash_all") then return end
-  for _, m in ipairs(self.holders) do
-    if m.alive then m:crash() end
-  end
-  compound.revive(self.holders)
+  kit.crash(self.holders)
+  kit.revive(self.holders)
   self:require_service(self.holders)
 end
 
@@ -279,11 +274,7 @@ function cluster:probe(members, within)
   end
 
   self.write_count = self.write_count + 1
-  return stage.await(within, function()
-    for _, handle in ipairs(handles) do
-      if handle.done and handle.value then return true end
-    end
-  end) or false
+  return kit.await(within, function() return kit.has_success(handles) end) or false
 end
 
 -- A server may step back or send only one entry with each heartbeat. So before these members must serve, they get that
@@ -307,18 +298,18 @@ end
 ---@return faultline.member[] # a bare quorum of that holder and those who are behind, the first of whom is its pivot
 function cluster:catch_up_quorum(source)
   local members = { source, table.unpack(self.behind, 2) }
-  for _, m in ipairs(setup.others(self.holders, source)) do
-    if self.c:is_quorum(quorums.with(members, self.behind[1]), self.c:members()) then break end
+  for _, m in ipairs(kit.others(self.holders, source)) do
+    if self.c:is_quorum(kit.with(members, self.behind[1]), self.c:members()) then break end
     table.insert(members, m)
   end
-  return quorums.with(members, self.behind[1])
+  return kit.with(members, self.behind[1])
 end
 
 ---@return faultline.member # the holder that leads, as far as that is known
 function cluster:source()
   local leader = self.c:leader()
-  if offers("leader") and setup.has(self.holders, leader) then return leader end
-  return setup.has(self.holders, self.quorums.leader) and self.quorums.leader or self.holders[1]
+  if offers("leader") and kit.has(self.holders, leader) then return leader end
+  return kit.has(self.holders, self.quorums.leader) and self.quorums.leader or self.holders[1]
 end
 
 -- Demands nothing of the members that were behind, and connects all in the end.
@@ -343,15 +334,12 @@ end
 
 ---@return faultline.member[] # the largest minority, without the leader
 function cluster:draw_minority()
-  local followers = shuffle(setup.others(self.c:members(), self:source()))
+  local followers = shuffle(kit.others(self.c:members(), self:source()))
   if not self.has_spare then return {} end
 
   local voters = self.c:members()
-  local candidates = {}
-  for _, m in ipairs(followers) do
-    if setup.has(sides.dispensable(self.c, voters), m) then table.insert(candidates, m) end
-  end
-  return sides.minority(self.c, candidates, voters)
+  local candidates = kit.filter(followers, function(m) return kit.has(kit.dispensable(self.c, voters), m) end)
+  return kit.minority(self.c, candidates, voters)
 end
 
 function cluster:write_first_keys()
@@ -397,7 +385,7 @@ end
 ---@return swarm.snapshot_cluster
 function cluster.boot(swarm, value_size)
   local c = swarm.c
-  local has_spare = quorums.apply(c) and #sides.dispensable(c, c:members()) >= 2 -- One of them may be the leader.
+  local has_spare = quorums.apply(c) and #kit.dispensable(c, c:members()) >= 2 -- One of them may be the leader.
   local self = setmetatable({
     c = c, quorums = quorums.of(swarm), compaction = compaction.new(), has_spare = has_spare,
     holders = c:members(), behind = {}, absences = {}, write_count = 0, requested_at = 0, steps = {},

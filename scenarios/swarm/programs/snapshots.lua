@@ -14,15 +14,12 @@
 -- threshold or option of any server.
 
 local audits = require "audits"
-local compound = require "faults.compound"
 local disk_names = require "programs.disk_names"
 local faults = require "faults"
+local kit = require "toolkit"
 local long_absences = require "programs.long_absences"
 local passage = require "paths.passage"
-local quorums = require "programs.quorums"
-local setup = require "sequences.setup"
 local snapshot_cluster = require "programs.snapshot_cluster"
-local stage = require "programs.stage"
 
 local SEED_COUNT = 48
 local TAIL_EXCESS = 24 -- A tail of uncommitted writes reaches so far beyond the next snapshot.
@@ -49,7 +46,7 @@ local function arm(on, recovery, members, wanted, target)
     note(("%s is at step %d of its %s: %s"):format(m.name, place, recovery, step))
     recovery_step(recovery, label(place, step), true) -- The boot may have had another step at this place.
     trap.victim, on.has_struck = m, true
-    stage.kill { target or m }
+    kit.kill { target or m }
   end)
   return trap
 end
@@ -67,10 +64,10 @@ end
 ---@param restarts? boolean between the sides, so that only its disk counts
 local function depend_on(on, victim, others, restarts)
   for number, side in ipairs(on.quorums:sides_of(others, victim)) do
-    local members = quorums.with(side, victim)
+    local members = kit.with(side, victim)
     on.c:turn(members, { steps = 0, lose = random(3) > 1 or nil })
-    if number == 2 and restarts and stage.can_kill() then stage.reboot { victim } end
-    compound.revive(members)
+    if number == 2 and restarts and kit.can_kill() then kit.reboot { victim } end
+    kit.revive(members)
 
     on:allow_catch_up(members)
     on.quorums:doubt(victim)
@@ -79,9 +76,6 @@ local function depend_on(on, victim, others, restarts)
   end
   if offers("leader") then reached(HAS_LED, on.quorums.leader == victim) end
 end
-
----@type fun(first: faultline.member[], second: faultline.member[]): faultline.member[]
-local function join(first, second) return table.move(second, 1, #second, #first + 1, { table.unpack(first) }) end
 
 -- --- compaction ---
 
@@ -105,9 +99,9 @@ end
 ---@param on swarm.snapshot_cluster
 ---@param victim faultline.member
 local function write_without(on, victim)
-  local members = setup.others(on.c:members { removed = true }, victim)
+  local members = kit.others(on.c:members { removed = true }, victim)
   on.c:turn(members, { steps = 0, lose = true })
-  compound.revive(members)
+  kit.revive(members)
   on:allow_catch_up(members)
   on:require_service(members)
   if not on.is_stuck then on.quorums:write(on.quorums.leader) end
@@ -117,19 +111,19 @@ end
 ---@param case { place: integer, ending: string }
 local function interrupt_compaction(on, case)
   local is_bare = case.ending == "bare quorum" and on.c:tolerates("crash_all")
-  local candidates = (is_bare or #on.holders == 1) and on.holders or setup.others(on.holders, on:source())
+  local candidates = (is_bare or #on.holders == 1) and on.holders or kit.others(on.holders, on:source())
   local trap = arm(on, "compaction", { choose(candidates) }, case.place)
   on:fill_until(on.holders, function() return trap.victim end)
   disarm(on)
   if not on.has_spare or on.is_stuck then return end
 
   local victim = trap.victim or candidates[1]
-  local partners = setup.others(on.holders, victim)
+  local partners = kit.others(on.holders, victim)
   if case.ending == "further writes" then write_without(on, victim) end
   if is_bare or case.ending == "further writes" then
-    depend_on(on, victim, join(on.behind, partners))
+    depend_on(on, victim, kit.join(on.behind, partners))
   else
-    depend_on(on, victim, join(partners, on.behind))
+    depend_on(on, victim, kit.join(partners, on.behind))
   end
 end
 
@@ -137,7 +131,7 @@ end
 ---@param on swarm.snapshot_cluster
 local function cut_power_after_compaction(on)
   on:end_absences()
-  compound.revive(on.c:members { removed = true })
+  kit.revive(on.c:members { removed = true })
   on:require_service(on.c:members { removed = true })
   if on.is_stuck then return end
 
@@ -148,7 +142,7 @@ local function cut_power_after_compaction(on)
   on.quorums:write(on.quorums.leader)
   local victim = choose(on.holders)
   if victim.alive then victim:power_off() end
-  depend_on(on, victim, join(on.behind, setup.others(on.holders, victim)))
+  depend_on(on, victim, kit.join(on.behind, kit.others(on.holders, victim)))
 end
 
 -- --- catch-up ---
@@ -162,20 +156,20 @@ function interruptions.none(on, members) on.c:turn(members, { steps = 0, lose = 
 
 -- A catch-up that fails early begins again, so one seed can try several steps, in their order.
 function interruptions.disk(on, members)
-  local step_count = stage.can_kill() and #on.steps["catch-up"] or 0
+  local step_count = kit.can_kill() and #on.steps["catch-up"] or 0
   if step_count == 0 then return interruptions.network(on, members) end
 
   local stride, places = math.min(step_count, DISK_STRIDE), {}
   for place = 1, stride do places[place] = place end
   for place = choose_evenly("step of a catch-up", places), step_count, stride do
     on.c:turn(on.holders, { steps = 0 })
-    compound.revive(members)
+    kit.revive(members)
     sleep(E / 4) -- The steps of a start are not those of a catch-up.
 
     local source = random(12) == 1 and members[1] or nil
     local trap = arm(on, "catch-up", { members[#members] }, place, source)
     on.c:turn(members, { steps = 0, lose = true })
-    stage.await(10 * E, function() return trap.victim end)
+    kit.await(10 * E, function() return trap.victim end)
     disarm(on)
     if not trap.victim then return end
   end
@@ -184,7 +178,7 @@ end
 -- The transfer stops at one of the victim's replies. Its rest is then lost, or arrives late and perhaps twice, or after
 -- the transfer of another leader or of a newer snapshot.
 function interruptions.network(on, members)
-  local c, victim, others = on.c, members[#members], setup.others(on.holders, members[1])
+  local c, victim, others = on.c, members[#members], kit.others(on.holders, members[1])
   local sequel = choose_evenly("sequel", { "lost", "late", "late", "restart", "other leader", "newer snapshot" })
   local count = choose_evenly("reply of a catch-up", { 1, 2, 2, 3, 3, 4, 4, 5, 6, 8 })
   local options = { steps = count, step = "send", lose = true, hold_reply = random(3) == 1 or nil }
@@ -192,8 +186,8 @@ function interruptions.network(on, members)
   recovery_step("catch-up", "reply " .. count, c:turn(members, options) == true)
   sleep(random(0.25, 0.5) * E)
 
-  if sequel == "restart" and stage.can_kill() then
-    stage.reboot { victim }
+  if sequel == "restart" and kit.can_kill() then
+    kit.reboot { victim }
   elseif sequel == "other leader" then
     c:turn(on:catch_up_quorum(others[1]), { steps = 0, lose = true })
     on:allow_catch_up(on:catch_up_quorum(others[1]))
@@ -211,17 +205,12 @@ function interruptions.overtaking(on, members)
   local source, victim, writes, has_gone_back = members[1], members[#members], {}, false
   on.c:turn(members, { steps = 0, lose = true })
   local storm = on.c:inject("storm", { latency = { 0, choose { E / 8, E / 4 } }, reorder = 1 })
-  local function has_acknowledged()
-    for _, write in ipairs(writes) do
-      if write.done and write.value then return true end
-    end
-  end
 
   local list
   for _ = 1, OVERTAKING_WRITES do
     writes[#writes + 1] = on.quorums:offer(source, 1)
-    has_gone_back = stage.await(E / 3, function()
-      list = list or has_acknowledged() and on.compaction:watch({ victim })[victim]
+    has_gone_back = kit.await(E / 3, function()
+      list = list or kit.has_success(writes) and on.compaction:watch({ victim })[victim]
       return list and #list > 0
     end)
     if has_gone_back then break end
@@ -258,8 +247,8 @@ local function interrupt_catch_up(on)
 
   local members, victim = on:catch_up_quorum(on:source()), on.behind[1]
   on:wake()
-  local near, far = setup.others(members, victim), setup.others(on.c:members { removed = true }, table.unpack(members))
-  local others = interruptions[name](on, members) and join(far, near) or join(near, far)
+  local near, far = kit.others(members, victim), kit.others(on.c:members { removed = true }, table.unpack(members))
+  local others = interruptions[name](on, members) and kit.join(far, near) or kit.join(near, far)
   depend_on(on, victim, others, choose_evenly("restart after " .. name, { true, false }))
 end
 
@@ -279,14 +268,14 @@ local function miss_members(on, swarm)
   end
 
   local founders = on.holders
-  on.holders = quorums.with(founders, added)
+  on.holders = kit.with(founders, added)
   on:require_service(on.holders)
   on.has_missed_interval = false
   on:write_past_compaction(on.holders)
   if on.is_stuck then return end
 
   on:wake()
-  depend_on(on, on.behind[1], join(quorums.with(founders, added), { table.unpack(on.behind, 2) }))
+  depend_on(on, on.behind[1], kit.join(kit.with(founders, added), { table.unpack(on.behind, 2) }))
 end
 
 -- --- size, duration and idleness ---
@@ -296,7 +285,7 @@ end
 local function depend_on_returned(on, members)
   if not members then return end
   local victim = on.behind[1]
-  depend_on(on, victim, join(setup.others(members, victim), setup.others(on.c:members(), table.unpack(members))))
+  depend_on(on, victim, kit.join(kit.others(members, victim), kit.others(on.c:members(), table.unpack(members))))
 end
 
 -- This needs no sign of a compaction, so it also meets one that happens in memory or within a file.
@@ -360,9 +349,9 @@ end
 ---@param sizes { usual: integer, largest: integer } of values
 local function run(c, world, sizes)
   c:await_healthy { within = 60 * E }
-  local swarm = faults.begin(c, world, {})
+  local swarm = faults.begin(c, world)
   local on = snapshot_cluster.boot(swarm, sizes.usual)
-  local interruptions_of_compaction = on.interval and stage.can_kill() and list_compaction_cases(on) or {}
+  local interruptions_of_compaction = on.interval and kit.can_kill() and list_compaction_cases(on) or {}
   c:end_boot()
 
   if param("recovery", "") == "compaction" then param_used("recovery", "compaction", on.interval ~= nil) end
@@ -388,7 +377,7 @@ local function run(c, world, sizes)
   elseif case == "members" then
     miss_members(on, swarm)
   elseif case == "long catch-up" then
-    depend_on(on, on.behind[1], join(on.holders, { table.unpack(on.behind, 2) }))
+    depend_on(on, on.behind[1], kit.join(on.holders, { table.unpack(on.behind, 2) }))
   elseif case == "long outage" then
     depend_on_returned(on, long_absences.stay_away(on))
   elseif case == "idle" then
@@ -401,7 +390,7 @@ local function run(c, world, sizes)
     c:inject(c:tolerates("crash") and "crash" or "pause", { on = choose(c:members { removed = true }) })
     sleep(E)
   end
-  faults.heal(swarm)
+  swarm:heal()
   audits.run(c, "catch_up,serve")
 end
 

@@ -1,11 +1,7 @@
 -- What the scripted sequences of real servers are made of. A sequence knows only who leads and whether requests
 -- succeed, so it suits any protocol. It expects nothing: the checkers find the stale read or the lost write.
 
-local bursts = require "programs.bursts"
-local compound = require "faults.compound"
-local padded_value = require "programs.padded_value"
-local setup = require "sequences.setup"
-local sides = require "sides"
+local kit = require "toolkit"
 
 local KEY = "sequence"
 
@@ -28,14 +24,23 @@ function stage.new(swarm, leader)
   local c = swarm.c
   local voters = offers("several_leaders") and c:leaders() or {}
   for _, m in ipairs(c:followers()) do
-    if not setup.has(voters, m) then voters[#voters + 1] = m end
+    if not kit.has(voters, m) then voters[#voters + 1] = m end
   end
   local self = { swarm = swarm, c = c, leader = leader, clients = {} }
-  self.followers = shuffle(setup.others(voters, leader))
+  self.followers = shuffle(kit.others(voters, leader))
   for _, m in ipairs(c:members()) do
     self.clients[m.name] = c:client { endpoints = m, timeout = E, reconnect = 1*s }
   end
   return setmetatable(self, stage)
+end
+
+---@param sequence swarm.server_sequence
+---@return any is_reached
+function stage:play(sequence)
+  self:write(self.leader)
+  local is_reached = sequence.run(self)
+  self.is_over = true
+  return is_reached
 end
 
 ---@return string[] # the keys that sequences have written once
@@ -55,37 +60,24 @@ function stage:patient_client(m) return self.c:client { endpoints = m, timeout =
 -- Slows what the followers receive from the other voters, until the sequence ends.
 ---@param latency number
 function stage:delay_peers(latency)
-  for _, from in ipairs { self.leader, table.unpack(self.followers) } do
-    for _, to in ipairs(setup.others(self.followers, from)) do
+  for _, from in ipairs(self:voters()) do
+    for _, to in ipairs(kit.others(self.followers, from)) do
       self.c:link(from, to, { latency = latency })
       table.insert(self.swarm.late, { from, to })
     end
   end
 end
 
--- Unlike `eventually`, it gives up quietly.
----@param duration number
----@param is_done fun(): any
----@return any
-function stage.await(duration, is_done)
-  local deadline = now() + duration
-  repeat
-    local result = is_done()
-    if result then return result end
-    sleep(E / 50)
-  until now() >= deadline
-end
-
 ---@param size? integer of the leader's side; default: the largest that lets the others elect
 ---@return faultline.member[] near with the leader
 ---@return faultline.member[] far
 function stage:split(size)
-  size = size or math.max(#sides.minority(self.c, self:voters()), 1)
+  size = size or math.max(#kit.minority(self.c, self:voters()), 1)
   return { self.leader, table.unpack(self.followers, 1, size - 1) }, { table.unpack(self.followers, size) }
 end
 
 ---@return integer # of the smallest side of the leader that can serve
-function stage:quorum_size() return #sides.bare_quorum(self.c, self:voters()) end
+function stage:quorum_size() return #kit.bare_quorum(self.c, self:voters()) end
 
 -- Replaces the partition. The members of no group, such as learners, form one more.
 ---@param ... faultline.member[]
@@ -102,29 +94,10 @@ function stage:separate(...)
   end
   for _, members in ipairs { ... } do
     add(members)
-    rest = setup.others(rest, table.unpack(members))
+    rest = kit.others(rest, table.unpack(members))
   end
   add(rest)
   if #groups > 1 then self.c:partition(table.unpack(groups)) else self.c:heal() end
-end
-
----@param group faultline.member[]
----@return faultline.member? leader
-function stage.leader_among(group)
-  for _, m in ipairs(group) do
-    if m.role == "leader" and not m.paused then return m end
-  end
-end
-
----@param group faultline.member[]
----@param within? number
----@return faultline.member? leader
-function stage.elect(group, within)
-  if not offers("leader") and not stage.leader_among(group) then -- Any member passes a request on to the new leader.
-    sleep(within or 3 * E)
-    return group[1]
-  end
-  return stage.await(within or 8 * E, function() return stage.leader_among(group) end)
 end
 
 -- Lets the others campaign first, if the server's safety does not depend on the rate of its clock.
@@ -135,10 +108,10 @@ function stage:elect_others(group, reluctant)
   if self.swarm.world.may_slow_clocks and #reluctant < #group then
     sleep(E / 10)
     for _, m in ipairs(reluctant) do m:clock { drift = -0.9 } end
-    stage.elect(group, 4 * E)
+    kit.elect(group, 4 * E)
     for _, m in ipairs(reluctant) do m:clock { drift = 0 } end
   end
-  return stage.elect(group)
+  return kit.elect(group)
 end
 
 -- Overwrites the key that is read, and adds one that stays for the final reads. Without get and put, the seed's
@@ -169,7 +142,7 @@ function stage:send_writes(m, count)
     if offers("revisions") or count == 1 then
       self.clients[m.name]:async("put", key, value)
     else
-      bursts.send(self.c, m, E, "put", key, value)
+      kit.send(self.c, m, E, "put", key, value)
     end
   end
 end
@@ -181,7 +154,8 @@ end
 function stage:write_sizes(m, count, size_max)
   for _ = 1, count do
     write_count = write_count + 1
-    if not self.clients[m.name]:put(KEY .. write_count, padded_value(random(size_max // 2, size_max))) then return end
+    local value = kit.padded_value(random(size_max // 2, size_max))
+    if not self.clients[m.name]:put(KEY .. write_count, value) then return end
   end
 end
 
@@ -190,7 +164,7 @@ end
 ---@return faultline.handle
 function stage:begin_write(m)
   write_count = write_count + 1
-  return bursts.send(self.c, m, math.max(5*s, 8 * E), "put", KEY .. write_count, unique_value(tostring(write_count)))
+  return kit.send(self.c, m, math.max(5*s, 8 * E), "put", KEY .. write_count, unique_value(tostring(write_count)))
 end
 
 ---@param members faultline.member[]
@@ -211,59 +185,6 @@ function stage:keep_reading(members, gap)
       sleep(gap or E / 3)
     end
   end)
-end
-
----@type string[]? nil allows all
-stage.chosen_faults = nil
-
----@type fun(kind: string): boolean
-function stage.allows(kind) return not stage.chosen_faults or setup.has(stage.chosen_faults, kind) end
-
----@return boolean
-local function can_cut_power() return offers("power_loss") and stage.allows("power_off") end
-
----@return boolean
-function stage.can_kill() return offers("crash") and stage.allows("crash") or can_cut_power() end
-
----@return "crash"|"power_off"
-function stage.draw_kill()
-  if not can_cut_power() then return "crash" end
-  return choose { "power_off", "power_off", stage.allows("crash") and "crash" or nil }
-end
-
--- Each member gets its own kind of kill, since some losses need one page cache that survives and one that does not.
----@param members faultline.member[]
-function stage.kill(members)
-  for _, m in ipairs(members) do
-    local method = stage.draw_kill()
-    if m.alive then m[method](m) end
-  end
-end
-
--- A power loss that mostly keeps the unsynced data, except for a part of the last write.
----@param m faultline.member
-function stage.tear(m)
-  local tear = not offers("native") and choose { "head", "head", "head", "page", "tail", false }
-  m:power_off { tear = tear or nil }
-end
-
----@param m faultline.member
----@param nth integer
----@param point? string default: any sync
----@return fun() disarm
-function stage.kill_at_sync(m, nth, point)
-  local is_armed = true
-  at(point or "before:sync", { member = m, nth = nth }, function()
-    if not is_armed then return end
-    if can_cut_power() then stage.tear(m) else m:crash() end
-  end)
-  return function() is_armed = false end
-end
-
----@param members faultline.member[]
-function stage.reboot(members)
-  stage.kill(members)
-  compound.revive(members)
 end
 
 return stage

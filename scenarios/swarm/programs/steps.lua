@@ -2,7 +2,7 @@
 -- step is a template without numbers, so that the next recovery has it too. Steps of ordinary work are left out, unless
 -- they change the disk first, or right after a rare one: a recovery mostly writes to the same files as ordinary work.
 
-local stage = require "programs.stage"
+local kit = require "toolkit"
 
 local steps = {}
 
@@ -83,11 +83,11 @@ local function follow(c, episode, hear, is_over)
     end
   end
   episode.begin()
-  stage.await(episode.within, function()
+  kit.await(episode.within, function()
     watch_lines(c)
     return is_over() or episode.is_done()
   end)
-  stage.await(E / 4, is_over) -- A server may finish its recovery after it has begun to serve.
+  kit.await(E / 4, is_over) -- A server may finish its recovery after it has begun to serve.
   listener = nil
 end
 
@@ -121,18 +121,6 @@ function steps.learn(c, episode)
   return list
 end
 
-local undrawn = {} -- Places in the seed's list of steps, so that it draws each before it repeats one.
-
----@param count integer
----@return integer
-local function draw_place(count)
-  if #undrawn == 0 then
-    for place = 1, count do undrawn[place] = place end
-    shuffle(undrawn)
-  end
-  return table.remove(undrawn)
-end
-
 -- Calls `strike` when a member reaches a random one of the steps. If it skips that one, a later one stands in.
 ---@param c faultline.cluster
 ---@param episode swarm.episode
@@ -140,7 +128,7 @@ end
 ---@param strike fun(m: faultline.member, step: string) it may run inside the member's system call, and must not wait
 ---@return faultline.member? victim
 function steps.interrupt(c, episode, list, strike)
-  local places, wanted, later_count, victim = {}, draw_place(#list), 0, nil
+  local places, wanted, later_count, victim = {}, kit.deal("steps", #list), 0, nil
   for place, step in ipairs(list) do places[step] = place end
   local skips = choose { 0, 0, 0, 1 } -- A step may occur several times, as for each of a server's files.
   follow(c, episode, function(m, step)

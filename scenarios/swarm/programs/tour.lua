@@ -4,8 +4,7 @@
 -- Most faults overlap, as random ones do. Those that would otherwise often miss get a healed cluster, and a fault of a
 -- disk gets writes too. Errors of disks come last, because many servers have a bug there that ends the run.
 
-local faults = require "faults"
-local operator = require "programs.operator"
+local kit = require "toolkit"
 local stage = require "programs.stage"
 
 local tour = {}
@@ -15,25 +14,13 @@ local NEEDS_HEALTH = {
   crash_all = true, blackout = true, disk_stall = true, lag = true, sick_host = true, reset = true,
 }
 
----@param c faultline.cluster
----@return faultline.member?
-local function draw_running(c)
-  for _, m in ipairs(shuffle(operator.in_service(c))) do
-    if m.alive and not m.paused then return m end
-  end
-end
-
 ---@param swarm swarm.state
 ---@return swarm.stage? # nil if the cluster has not recovered
 local function heal(swarm)
-  faults.heal(swarm)
+  swarm:heal()
   local c = swarm.c
-  local leader = stage.await(30 * E, function()
-    for _, m in ipairs(operator.in_service(c)) do
-      if not m.alive then return false end
-    end
-    return operator.is_led(c)
-  end)
+  local function is_down(m) return not m.alive end
+  local leader = kit.await(30 * E, function() return #kit.filter(kit.in_service(c), is_down) == 0 and kit.is_led(c) end)
   return leader and stage.new(swarm, leader)
 end
 
@@ -45,7 +32,7 @@ local function strike_alone(swarm, kind)
   if not on then return false end
 
   on:write(on.leader)
-  faults.inflict(swarm, choose(on:voters()), false, kind, E / 4)
+  swarm:inflict(choose(on:voters()), false, kind, E / 4)
   for _ = 1, 4 do
     on:send_writes(on.leader, 3)
     sleep(E / 8)
@@ -63,18 +50,20 @@ function tour.run(swarm, kinds)
   end
 
   may_go_on = may_go_on and heal(swarm) ~= nil
-  for _, kind in ipairs(may_go_on and order or {}) do
-    if not (NEEDS_HEALTH[kind] or IS_DISK_ERROR[kind]) then
-      local victim = stage.await(4 * E, function() return draw_running(swarm.c) end)
-      faults.inflict(swarm, victim, false, kind, random(0.3, 1.2) * E)
-      sleep(random(0.2, 0.8) * E)
-    end
-  end
+  local function may_overlap(kind) return not (NEEDS_HEALTH[kind] or IS_DISK_ERROR[kind]) end
+  local rest = may_go_on and kit.filter(order, may_overlap) or {}
+  swarm.loop:run {
+    is_over = function() return #rest == 0 end,
+    draw = function()
+      local m = kit.await(4 * E, function() return kit.filter(shuffle(kit.in_service(swarm.c)), kit.is_active)[1] end)
+      return table.remove(rest, 1), m, random(0.3, 1.2) * E
+    end,
+    after = function() return random(0.2, 0.8) * E end,
+  }
 
   if #swarm.clients > 0 then choose(swarm.clients):disconnect() end -- The kind `client` draws this only now and then.
   sleep(E)
-  swarm.is_over = true
-  faults.heal(swarm)
+  swarm:finish()
 end
 
 -- Injects the errors of disks among these kinds. Each ends with a restart of its victim.
@@ -84,7 +73,7 @@ function tour.fail_disks(swarm, kinds)
   for _, kind in ipairs(shuffle { table.unpack(kinds) }) do
     if IS_DISK_ERROR[kind] then
       if not strike_alone(swarm, kind) then return end
-      operator.await_tasks()
+      kit.await_tasks()
     end
   end
 end

@@ -12,12 +12,12 @@
 -- A step is a sync, or a send to a peer, in answer to a message: that is right after a vote or an append. The option
 -- `slow` slows only the pivot's clock, and no quorum exists without the pivot, so reads under a lease stay correct.
 
-local bursts = require "programs.bursts"
+local dimensions = require "dimensions"
+local kit = require "toolkit"
 local quorums = require "programs.quorums"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
 
-local turns = {}
+-- A turn needs all members of its quorum, and kills none at a step.
+local turns = { DIMENSIONS = dimensions.all_but("down", "errors") }
 
 local CUT_SHORT = "a turn ended at a step of the member whose vote it needed"
 local RETURNED = "a leader was elected again after it had been deposed with a backlog"
@@ -54,7 +54,7 @@ local function chance(probability) return random() < probability end
 ---@type fun(c: faultline.cluster): swarm.turn_odds
 local function draw_odds(c)
   local odds = {}
-  odds.restart = stage.can_kill() and choose { 0, 0, 0.3, 0.7 } or 0
+  odds.restart = kit.can_kill() and choose { 0, 0, 0.3, 0.7 } or 0
   odds.lose = choose { 0, 0.5, 1 }
   odds.pause = #c == 3 and choose { 0.2, 1, 1 } or choose { 0, 0, 0.5 } -- A side that wakes up splits its votes.
   odds.burst = choose { 0.1, 0.8 }
@@ -86,14 +86,14 @@ end
 function round:offer_read(side)
   for _, m in ipairs(side) do
     local may_lead = m.role == "leader" or self.has_offered[m] or m == side[1]
-    if m.alive and may_lead then bursts.send(self.c, m, m.paused and 2 * E or E / 4, "get", self.quorums.newest) end
+    if m.alive and may_lead then kit.send(self.c, m, m.paused and 2 * E or E / 4, "get", self.quorums.newest) end
   end
 end
 
 ---@param m faultline.member
 function round:reboot(m)
   if not m.alive then return end
-  stage.reboot { m }
+  kit.reboot { m }
   self.quorums:doubt(m)
 end
 
@@ -128,7 +128,7 @@ function round:take_short_turn(side)
   if self.step == "send" or is_pivot_loyal then options.steps = options.steps + choose { 0, 0, 1, 2 } end
   options.hold_reply = chance(self.odds.hold_reply) or nil
 
-  reached(CUT_SHORT, self.c:turn(quorums.with(side, self.pivot), options) == true)
+  reached(CUT_SHORT, self.c:turn(kit.with(side, self.pivot), options) == true)
   if is_first and options.slow and now() > began + 3 * E then is_pivot_loyal = true end
 
   sleep(self.quorums.round_trip + E / 25) -- The pivot's reply arrives.
@@ -154,7 +154,7 @@ end
 ---@param side faultline.member[]
 ---@param absent faultline.member[]
 function round:take_full_turn(side, absent)
-  local server = self.quorums:serve(quorums.with(side, self.pivot), self:prepare_turn(side))
+  local server = self.quorums:serve(kit.with(side, self.pivot), self:prepare_turn(side))
   if not server then return end
 
   reached(RETURNED, has_backlog[server] == true)
@@ -174,7 +174,7 @@ function round:depose(leader)
 
   local is_rival = leader ~= self.pivot
   if is_rival and chance(0.25) then
-    self.c:turn(quorums.with(self.sides[2], self.pivot), { steps = 1, step = "send", hold_reply = true })
+    self.c:turn(kit.with(self.sides[2], self.pivot), { steps = 1, step = "send", hold_reply = true })
   else
     self.c:turn(is_rival and chance(0.8) and self.sides[2] or { leader }, { steps = 0 })
   end
@@ -193,27 +193,27 @@ function round:let_return(leader)
   on:offer(leader, choose { 20, 36 })
   sleep(E / 5)
   if chance(0.7) then c:turn(old_side, { steps = 1, step = "send", hold_reply = true }) end
-  local sleepers = setup.others(old_side, leader)
+  local sleepers = kit.others(old_side, leader)
   for _, m in ipairs(sleepers) do m:pause() end
 
   -- The leader takes a follower's place, and then its successor's. That follower is then too far behind to win.
-  local majority = quorums.with(self.sides[1], self.pivot)
+  local majority = kit.with(self.sides[1], self.pivot)
   local function serve_without(absent)
-    local members = { leader, table.unpack(setup.others(majority, absent)) }
+    local members = { leader, table.unpack(kit.others(majority, absent)) }
     return on:serve(members, { lose = true, pause = true, slow = self.odds.slow > 0 or nil })
   end
   local successor = on:serve(majority, { pause = true })
-  local behind = successor and setup.others(majority, successor)[1]
+  local behind = successor and kit.others(majority, successor)[1]
   successor = successor and serve_without(behind)
   local has_returned = successor == leader or successor and serve_without(successor) == leader
   reached(RETURNED, has_returned == true)
   if has_returned then
-    c:turn(quorums.with(old_side, behind), { steps = 0, pause = true })
+    c:turn(kit.with(old_side, behind), { steps = 0, pause = true })
     sleep(on.round_trip)
     self:offer_writes { leader }
   end
 
-  local rest = setup.others(c:members(), leader, has_returned and behind or nil)
+  local rest = kit.others(c:members(), leader, has_returned and behind or nil)
   c:turn(rest, { steps = 0 })
   for _, m in ipairs(sleepers) do
     if m.paused then m:resume() end
@@ -224,7 +224,7 @@ end
 -- The pivot leads after its round, so an earlier leader with a backlog is the best one.
 ---@type fun(members: faultline.member[], leader: faultline.member): faultline.member
 local function choose_pivot(members, leader)
-  local followers = shuffle(setup.others(members, leader))
+  local followers = shuffle(kit.others(members, leader))
   if chance(0.3) then return leader end
   for _, m in ipairs(chance(0.8) and followers or {}) do
     if has_backlog[m] then return m end
@@ -240,7 +240,7 @@ local function run_round(on, members, has_syncs)
   local self = setmetatable({ c = on.c, quorums = on, is_first_turn = true, has_offered = {} }, round)
   self.odds, self.pivot = draw_odds(on.c), choose_pivot(members, leader)
   self.step = has_syncs and chance(0.85) and "sync" or "send"
-  local others = shuffle(setup.others(members, leader, self.pivot))
+  local others = shuffle(kit.others(members, leader, self.pivot))
   if leader ~= self.pivot then table.insert(others, leader) end
   self.sides = on:sides_of(others, self.pivot)
   local are_sides_pairs = #members == 5 and #self.sides[1] == 2 and #self.sides[2] == 2 and on.c:spare(5) == 2
@@ -264,8 +264,8 @@ function turns.apply(c) return quorums.apply(c) and (checker_runs("history") or 
 ---@param swarm swarm.state
 ---@param round_count integer
 function turns.run(swarm, round_count)
-  local c, on, voters = swarm.c, quorums.of(swarm), {}
-  for _, m in ipairs(c:members()) do voters[#voters + 1] = m.role ~= "learner" and m or nil end
+  local c, on = swarm.c, quorums.of(swarm)
+  local voters = kit.filter(c:members(), function(m) return m.role ~= "learner" end)
   reached(CUT_SHORT, false)
   reached(RETURNED, false)
 

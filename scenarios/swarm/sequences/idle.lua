@@ -1,32 +1,13 @@
 -- Sequences for an idle cluster: background work, status reports and resource cleanup.
 
 local invalid = require "workloads.invalid_requests"
+local kit = require "toolkit"
 local setup = require "sequences.setup"
 
--- Every member must report the current leader and its own progress.
----@type swarm.sequence
-local function member_status(swarm)
-  local c, E = swarm.c, swarm.world.cluster.election
-  local leader = setup.quiesce(swarm)
-  local writer, term = c:client { endpoints = leader, timeout = 5*s }, leader.term
-  local revision = writer:put("habit", "seen")
-  sleep(E)
-  for _, m in ipairs(c:members { removed = true }) do
-    local status = m.alive and m.member_id and c:client { endpoints = m, timeout = 5*s }:status(m)
-    if status and revision and setup.leads(leader, term) and m.term == term and m.applied >= leader.commit then
-      expect(status.member_id == m.member_id and status.cluster_id == m.cluster_id, "status reports the member's ids")
-      expect(status.leader == leader.member_id and status.term == term, "status reports the leader and term")
-      expect(status.revision >= revision and status.applied <= m.applied, "status reports the member's progress")
-    end
-  end
-  setup.resume(swarm)
-end
+local all = {} ---@type table<string, swarm.sequence>
 
 -- An idle watch must advance when it requests progress.
----@type swarm.sequence
-local function requested_progress(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  local leader = setup.quiesce(swarm)
+all.idle_watch_progress = { is_quiet = true, run = function(_, c, leader, m)
   local writer, term = c:client { endpoints = leader, timeout = 5*s }, leader.term
   local watch = c:client { endpoints = m, timeout = 5*s }:watch("habit/", { ["end"] = "habit0" })
   local revision = writer:put("habit", "elsewhere")
@@ -34,51 +15,29 @@ local function requested_progress(swarm, _, m)
   if watch and revision then
     watch:progress()
     sleep(E + 1*s)
-    expect(watch.revision >= revision or not setup.leads(leader, term) or not m.alive or m.role == "learner",
+    expect(watch.revision >= revision or not kit.leads(leader, term) or not m.alive or m.role == "learner",
       "a progress request advances the watch")
     watch:cancel()
   end
-  setup.resume(swarm)
-end
+end }
 
--- Periodic compaction must run without further writes.
----@type swarm.sequence
-local function periodic_compaction(swarm)
-  local c, E, period = swarm.c, swarm.world.cluster.election, swarm.world.cluster.compact_period
-  if not period then return false end
-  local leader = setup.quiesce(swarm)
-  local cli, term = c:client { timeout = 5*s }, leader.term
-  local revision = cli:put("habit", "old")
-  cli:put("habit", "new")
-  sleep(3 * period + 2 * E)
-  local value = revision and cli:get("habit", { rev = revision })
-  expect(value ~= "old" or not setup.leads(leader, term), "old revisions are compacted automatically")
-  setup.resume(swarm)
-end
+---@type fun(swarm: swarm.state): boolean
+local function has_brief_interval(swarm) return kit.has({ 50, 100 }, swarm.world.cluster.snapshot_entries) end
 
 -- A restart must not postpone the next snapshot. The `thrift` checker verifies this.
----@type swarm.sequence
-local function snapshot_schedule(swarm, _, m)
-  local c, E, every = swarm.c, swarm.world.cluster.election, swarm.world.cluster.snapshot_entries
-  if every < 50 or every > 100 then return false end
-  setup.quiesce(swarm)
-  if not m.alive then return setup.resume(swarm) end -- The member was shutting down.
+all.snapshot_schedule_after_restart = { is_quiet = true, applies = has_brief_interval, run = function(swarm, c, _, m)
   m:crash()
   m:restart()
   sleep(2 * E)
   local writer = c:client { timeout = 5*s }
-  for i = 1, 2 * every do
+  for i = 1, 2 * swarm.world.cluster.snapshot_entries do
     writer:put("habit", tostring(i))
     sleep(100*ms)
   end
-  setup.resume(swarm)
-end
+end }
 
 -- A successful connection must reset the client's reconnect backoff.
----@type swarm.sequence
-local function backoff_reset(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  setup.quiesce(swarm)
+all.backoff_reset = { is_quiet = true, run = function(_, c, _, m)
   local cli = c:client { endpoints = m, timeout = 1*min }
   cli:get("habit")
   for _, length in ipairs { 20*s, 100*ms } do
@@ -91,14 +50,10 @@ local function backoff_reset(swarm, _, m)
     local is_found = now() - asked < 5*s and not (value == false and err.code == "timeout")
     expect(is_found or length > 1*s or not m.alive, "the client reconnects promptly after a short outage")
   end
-  setup.resume(swarm)
-end
+end }
 
 -- A blocked watcher must not delay other watchers.
----@type swarm.sequence
-local function blocked_watcher(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  setup.quiesce(swarm)
+all.blocked_watcher = { is_quiet = true, run = function(_, c, _, m)
   local blocked, active = c:client { endpoints = m, timeout = 5*s }, c:client { endpoints = m, timeout = 5*s }
   local writer = c:client { timeout = 5*s }
   local held, heard = blocked:watch("habit/", { ["end"] = "habit0" }), active:watch("habit/", { ["end"] = "habit0" })
@@ -111,14 +66,10 @@ local function blocked_watcher(swarm, _, m)
   expect(not heard or received >= written or not m.alive or m.role == "learner", "an active watcher gets every event")
   blocked:resume()
   if held then held:cancel() end
-  setup.resume(swarm)
-end
+end }
 
 -- Rejected requests must not affect the client's watches or leases.
----@type swarm.sequence
-local function rejected_requests(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  setup.quiesce(swarm)
+all.invalid_requests = { is_quiet = true, run = function(_, c, _, m)
   local cli = c:client { endpoints = m, timeout = 5*s }
   local watch, lease = cli:watch("habit/", { ["end"] = "habit0" }), cli:grant(300)
   local held = lease and cli:put("habit/held", "x", { lease = lease })
@@ -132,14 +83,10 @@ local function rejected_requests(swarm, _, m)
   expect(event or not watch or not revision or is_away, "a watch survives rejected requests")
   expect(not revision or lease:ttl() or is_away, "a lease survives rejected requests")
   if watch then watch:cancel() end
-  setup.resume(swarm)
-end
+end }
 
 -- A power loss sends no reset, so a watcher must detect it by ping and resume after the restart.
----@type swarm.sequence
-local function watch_after_power_loss(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  setup.quiesce(swarm)
+all.watch_after_power_loss = { is_quiet = true, run = function(_, c, _, m)
   local cli = c:client {
     endpoints = m, timeout = 5*s, keepalive = { every = 1*s, timeout = 1*s, least = 1*s }, reconnect = 5*s,
   }
@@ -156,21 +103,17 @@ local function watch_after_power_loss(swarm, _, m)
     expect(event or is_over or not written or is_away, "a watch resumes after a power loss")
     watch:cancel()
   end
-  setup.resume(swarm)
-end
+end }
 
 -- MsgTimeoutNow is lost during a graceful stop. Repeated stop requests must not extend the leader's deadline.
----@type swarm.sequence
-local function shutdown_deadline(swarm)
-  local E = swarm.world.cluster.election
-  if not offers("transfer") then return false end
-  local leader, is_over = setup.quiesce(swarm), false
+all.shutdown_deadline = { needs = "transfer", is_quiet = true, run = function(swarm, _, leader)
+  local is_over = false
   at("before:send MsgTimeoutNow", { member = leader }, function()
     if is_over then return end
-    setup.set_network(swarm, { loss = 1 })
+    swarm:set_network { loss = 1 }
     spawn(function()
       sleep(0.1*ms)
-      setup.clean_network(swarm)
+      swarm:clean_network()
     end)
   end)
   local began = now()
@@ -181,8 +124,7 @@ local function shutdown_deadline(swarm)
   is_over = true
   expect(not leader.alive, "a graceful stop meets its deadline")
   if not leader.alive then leader:restart() end
-  setup.resume(swarm)
-end
+end }
 
 -- One short client session, which may abandon its watch.
 ---@param c faultline.cluster
@@ -200,12 +142,8 @@ local function client_session(c, m, name)
   cli:pause() -- Prevent reconnection.
 end
 
--- Repeating identical client sessions must not keep increasing memory use.
----@type swarm.sequence
-local function memory_leak(swarm, _, m)
-  local c = swarm.c
-  if not setup.writes_to_compact(swarm) then return false end -- Without frequent compaction the log grows.
-  local leader = setup.quiesce(swarm)
+-- Repeating identical client sessions must not keep increasing memory use, as an uncompacted log would.
+all.memory_leaks = { is_quiet = true, applies = setup.writes_to_compact, run = function(_, c, leader, m)
   local term, writer, growth = leader.term, c:client { timeout = 5*s }, {}
   local before = {}
   for round = 1, 9 do
@@ -222,21 +160,9 @@ local function memory_leak(swarm, _, m)
     end
   end
   for other, times in pairs(growth) do
-    local is_stable = other.alive and setup.leads(leader, term) and m.alive
+    local is_stable = other.alive and kit.leads(leader, term) and m.alive
     expect(times < 4 or not is_stable, "finished sessions release their memory")
   end
-  setup.resume(swarm)
-end
+end }
 
-return {
-  idle_status = member_status,
-  idle_watch_progress = requested_progress,
-  idle_compaction = periodic_compaction,
-  snapshot_schedule_after_restart = snapshot_schedule,
-  backoff_reset = backoff_reset,
-  blocked_watcher = blocked_watcher,
-  invalid_requests = rejected_requests,
-  watch_after_power_loss = watch_after_power_loss,
-  shutdown_deadline = shutdown_deadline,
-  memory_leaks = memory_leak,
-}
+return all

@@ -1,59 +1,29 @@
 -- Lease sequences: renewal and expiry under faults.
 
-local compound = require "faults.compound"
+local kit = require "toolkit"
 local setup = require "sequences.setup"
 
--- Abandoned leases expire while the leader is repeatedly isolated.
----@type swarm.sequence
-local function flapping_leader(swarm)
-  local c, E = swarm.c, swarm.world.cluster.election
-  local cli = c:client { timeout = 2*s }
-  for _ = 1, 6 do cli:grant(random(2, 6)) end
-  for _ = 1, 12 do
-    sleep(random() * E)
-    local leader = c:leader()
-    if leader then c:isolate(leader) end
-    sleep(random() * 0.6 * E)
-    c:heal()
-  end
-  -- Slow apply makes the leader's confirmation time out, so it must find the expired leases again.
-  for _ = 1, 6 do cli:grant(random(2, 6)) end
-  local leader = c:leader()
-  if leader then
-    leader:slow(1000000, "apply")
-    sleep(15*s)
-    leader:slow(1, "apply")
-  end
-  sleep(20*s)
-end
+local all = {} ---@type table<string, swarm.sequence>
 
 -- The member that serves renewals crashes or loses its leader. The client must fail over in time.
----@type swarm.sequence
-local function endpoint_failure(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  if #setup.voters(c) < 3 or #setup.voters(c) ~= #c:members { removed = true } then return false end
-  local leader = setup.quiesce(swarm)
-  -- Without CheckQuorum, an isolated leader keeps the renewal stream open.
-  local leads_on = m == leader and not swarm.world.cluster.check_quorum
-  if leads_on or #setup.voters(c) < 3 then return setup.resume(swarm) end
+all.renewal_without_leader = { voters = 3, is_whole = true, is_quiet = true, run = function(_, c, leader, m)
   local cli, ttl = c:client { endpoints = m, timeout = 5*s, reconnect = 1*s }, math.ceil(9 * E + 2*s)
   local lease = cli:grant(ttl)
-  if not lease then return setup.resume(swarm) end
+  if not lease then return end
   lease:auto(true)
   sleep(ttl / 2 + random() * ttl / 3) -- Let renewals start on m.
   cli:sync()
-  if m ~= leader and m.alive and random(2) == 1 then
+  if m.alive and random(2) == 1 then
     m:crash()
   else
-    c:partition({ m }, setup.others(c:members(), m)) -- Clients can still reach every member.
+    c:partition({ m }, kit.others(c:members(), m)) -- Clients can still reach every member.
   end
   sleep(1.5 * ttl)
-  local left = c:client { endpoints = setup.others(setup.voters(c), m), timeout = 5*s }:leases()
-  expect(setup.has(left, lease.id) or not left, "a lease survives the failure of its endpoint")
+  local left = c:client { endpoints = kit.others(kit.voters(c), m), timeout = 5*s }:leases()
+  expect(kit.has(left, lease.id) or not left, "a lease survives the failure of its endpoint")
   c:heal()
-  compound.revive { m }
-  setup.resume(swarm)
-end
+  kit.revive { m }
+end }
 
 -- Check that the lease still exists, if there is a leader to ask, and revoke it.
 ---@param swarm swarm.state
@@ -62,20 +32,18 @@ end
 ---@param what string
 local function check_and_revoke(swarm, lease, leader, what)
   local left = leader and swarm.c:client { endpoints = leader, timeout = 5*s }:leases()
-  expect(not left or setup.has(left, lease.id), what)
+  expect(not left or kit.has(left, lease.id), what)
   lease:auto(false)
   lease:revoke()
 end
 
 -- The client must keep retrying renewals that a follower cannot forward or a learner rejects.
----@type swarm.sequence
-local function failed_renewals(swarm, _, m)
-  local c, E, ttl = swarm.c, swarm.world.cluster.election, math.ceil(9 * swarm.world.cluster.election + 30*s)
-  if #setup.voters(c) < 3 then return false end
-  local leader, learner = setup.quiesce(swarm), nil
+all.failed_renewals = { voters = 3, is_quiet = true, run = function(swarm, c, leader, m)
+  local ttl = math.ceil(9 * E + 30*s)
+  local learner = nil
   for _, other in ipairs(c:members()) do learner = other.role == "learner" and other.alive and other or learner end
   local term, cli = leader.term, c:client { endpoints = { m, learner }, timeout = 5*s, reconnect = 1*s }
-  local lease = m ~= leader and #setup.voters(c) >= 3 and cli:grant(ttl)
+  local lease = cli:grant(ttl)
   if lease then
     lease:auto(true)
     sleep(ttl / 3 - 1*s)
@@ -83,36 +51,34 @@ local function failed_renewals(swarm, _, m)
     sleep(9*s + 3 * E)
     c:heal()
     sleep(ttl + 2 * E + 3*s)
-    check_and_revoke(swarm, lease, m.alive and setup.leads(leader, term) and leader, "a lease survives failed renewals")
+    check_and_revoke(swarm, lease, m.alive and kit.leads(leader, term) and leader, "a lease survives failed renewals")
   end
-  setup.resume(swarm)
-end
+end }
 
 -- Latency is so high that the client sends a renewal before the previous response arrives.
----@type swarm.sequence
-local function high_latency(swarm, _, m)
-  local c, ttl = swarm.c, math.ceil(20*s + 3 * swarm.world.cluster.election)
-  local leader = setup.quiesce(swarm)
+all.renewal_at_high_latency = { is_quiet = true, run = function(swarm, c, leader, m)
+  local ttl = math.ceil(20*s + 3 * E)
   local term, cli = leader.term, c:client { endpoints = m, timeout = 5*s }
   for _, way in ipairs { { cli, m }, { m, cli } } do c:link(way[1], way[2], { latency = { 260*ms, 450*ms } }) end
   local lease = cli:grant(ttl)
   if lease then
     lease:auto(true)
     sleep(2.3 * ttl) -- Outlast a final renewal sent just before expiry.
-    check_and_revoke(swarm, lease, m.alive and setup.leads(leader, term) and leader, "a lease survives high latency")
+    check_and_revoke(swarm, lease, m.alive and kit.leads(leader, term) and leader, "a lease survives high latency")
   end
-  setup.resume(swarm)
+end }
+
+-- A wait for a checkpoint can take most of the run's time limit.
+---@type fun(swarm: swarm.state): any
+local function has_checkpoints(swarm)
+  return swarm.world.cluster.lease_checkpoint and offers("transfer") and now() <= 90*s
 end
 
 -- The leader is isolated as it proposes a checkpoint. The uncommitted checkpoint must have no effect, even after
 -- that member is re-elected.
----@type swarm.sequence
-local function uncommitted_checkpoint(swarm)
-  local c, E = swarm.c, swarm.world.cluster.election
-  if not swarm.world.cluster.lease_checkpoint or not offers("transfer") then return false end
+all.uncommitted_checkpoint = { voters = 3, applies = has_checkpoints, is_quiet = true, run = function(swarm, c, leader)
   local interval = swarm.world.cluster.lease_checkpoint_interval or 5*min
-  if #setup.voters(c) < 3 or now() > 90*s then return false end -- This can take most of the run's time limit.
-  local leader, cli, is_over = setup.quiesce(swarm), c:client { timeout = 5*s }, false
+  local cli, is_over = c:client { timeout = 5*s }, false
   local lease = cli:grant(math.ceil(interval + 100*s))
   sleep(interval - 1*s)
   at("before:send MsgApp", { member = leader, nth = 1 }, function() if not is_over then c:isolate(leader) end end)
@@ -122,47 +88,40 @@ local function uncommitted_checkpoint(swarm)
   local held = lease and lease:keepalive()
   c:move_leader(leader)
   if held then sleep(110*s) end -- The `lease` checker detects early expiry.
-  setup.resume(swarm)
-end
+end }
 
 -- Revoking one of a client's leases must not stop renewal of the others.
----@type swarm.sequence
-local function one_revoked(swarm, _, m)
-  local c, E, all = swarm.c, swarm.world.cluster.election, {}
-  local leader = setup.quiesce(swarm)
+all.revoke_one_of_several = { is_quiet = true, run = function(_, c, leader, m)
+  local leases = {}
   local term, cli, ttl = leader.term, c:client { endpoints = m, timeout = 5*s }, math.ceil(3 * E + 2*s)
   for _ = 1, random(2, 4) do
     local lease = cli:grant(ttl)
     if lease then
       lease:auto(true)
-      all[#all + 1] = lease
+      leases[#leases + 1] = lease
     end
   end
-  local gone = #all > 1 and table.remove(all, random(#all))
+  local gone = #leases > 1 and table.remove(leases, random(#leases))
   -- Revoke through another client, without the owner's knowledge.
   if gone and c:client { timeout = 5*s }:lease(gone.id):revoke() then
     sleep(2 * ttl)
     local left = c:client { timeout = 5*s }:leases()
-    for _, lease in ipairs(all) do
-      local is_away = not left or not m.alive or not setup.leads(leader, term)
-      expect(setup.has(left, lease.id) or is_away, "revoking one lease does not affect the others")
+    for _, lease in ipairs(leases) do
+      local is_away = not left or not m.alive or not kit.leads(leader, term)
+      expect(kit.has(left, lease.id) or is_away, "revoking one lease does not affect the others")
     end
   end
-  for _, lease in ipairs(all) do
+  for _, lease in ipairs(leases) do
     lease:auto(false)
     lease:revoke()
   end
-  setup.resume(swarm)
-end
+end }
 
 -- Leases that expire during a failing leadership transfer must be revoked soon after it.
----@type swarm.sequence
-local function failed_transfer(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  local up = #setup.voters(c) -- The cluster must tolerate one unreachable member.
-  if not offers("transfer") or E > 1*s or up < 3 or up ~= #c:members { removed = true } then return false end
+all.lease_after_failed_transfer = { needs = "transfer", voters = 3, is_whole = true, run = function(swarm, c, _, m)
+  if E > 1*s then return false end
   local leader = setup.quiesce(swarm)
-  if m == leader or #setup.voters(c) < 3 then return setup.resume(swarm) end
+  if m == leader or #kit.voters(c) < 3 then return swarm:resume() end
   local term, cli, ttl = leader.term, c:client { endpoints = leader, timeout = 5*s }, math.ceil(2 * E + 1*s)
   for _ = 1, 3 do
     local began, lease, times = now(), cli:grant(ttl), choose { 1, math.ceil(3*s / E) }
@@ -177,20 +136,18 @@ local function failed_transfer(swarm, _, m)
       end
     end)
     sleep(times * E + 2*s)
-    local is_late = now() - began > ttl + (times - 1) * E + 2*s and setup.has(cli:leases(), lease.id)
-    expect(not is_late or not setup.leads(leader, term), "a lease expires despite a failed transfer")
+    local is_late = now() - began > ttl + (times - 1) * E + 2*s and kit.has(cli:leases(), lease.id)
+    expect(not is_late or not kit.leads(leader, term), "a lease expires despite a failed transfer")
     c:heal()
     sleep(E)
-    if not setup.leads(leader, term) then break end
+    if not kit.leads(leader, term) then break end
   end
-  setup.resume(swarm)
-end
+  swarm:resume()
+end }
 
 -- Leases with mixed TTLs must each expire on time, even when others are revoked.
----@type swarm.sequence
-local function mixed_ttls(swarm, _, m)
-  local c, E, ends = swarm.c, swarm.world.cluster.election, {}
-  local leader = setup.quiesce(swarm)
+all.mixed_ttls = { is_quiet = true, run = function(_, c, leader, m)
+  local ends = {}
   local term, cli = leader.term, c:client { endpoints = m, timeout = 5*s }
   local least = math.ceil(E) + 1 -- The server raises shorter TTLs.
   for _ = 1, 12 do
@@ -208,20 +165,10 @@ local function mixed_ttls(swarm, _, m)
     sleep(1*s)
     local left, late = cli:leases(), 0
     for lease, time in pairs(ends) do
-      if now() > time + E + 2*s and setup.has(left, lease.id) then late = late + 1 end
+      if now() > time + E + 2*s and kit.has(left, lease.id) then late = late + 1 end
     end
-    expect(late == 0 or not setup.leads(leader, term) or not m.alive, "each lease expires on time")
+    expect(late == 0 or not kit.leads(leader, term) or not m.alive, "each lease expires on time")
   end
-  setup.resume(swarm)
-end
+end }
 
-return {
-  expiry_under_flapping_leader = flapping_leader,
-  renewal_without_leader = endpoint_failure,
-  failed_renewals = failed_renewals,
-  renewal_at_high_latency = high_latency,
-  uncommitted_checkpoint = uncommitted_checkpoint,
-  revoke_one_of_several = one_revoked,
-  lease_after_failed_transfer = failed_transfer,
-  mixed_ttls = mixed_ttls,
-}
+return all

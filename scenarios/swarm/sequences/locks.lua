@@ -1,12 +1,12 @@
 -- Lock sequences: contention, abandoned attempts and failover.
 
-local compound = require "faults.compound"
-local setup = require "sequences.setup"
+local kit = require "toolkit"
+
+local all = {} ---@type table<string, swarm.sequence>
 
 -- Lock clients pause, process stale responses, and pause again.
----@type swarm.sequence
-local function paused_holders(swarm)
-  local c, owners, is_over = swarm.c, {}, false
+all.paused_lock_holders = { run = function(_, c)
+  local owners, is_over = {}, false
   for i = 1, 3 do
     local cli = c:client { timeout = 3*s }
     owners[i] = cli
@@ -36,41 +36,13 @@ local function paused_holders(swarm)
     end
   end
   is_over = true
-end
-
--- Two attempts share a lease, and the first times out as the lock is released. The second must keep its place.
----@type swarm.sequence
-local function overlapping_attempts(swarm)
-  local c = swarm.c
-  local holder, waiter, third = c:client { timeout = 3*s }, c:client { timeout = 3*s }, c:client { timeout = 3*s }
-  local held, lease = holder:lock("door", { within = 5*s }), waiter:grant(60)
-  if not held or not lease then return end
-  local again, why, waited
-  spawn(function() local _ = waiter:lock("door", { lease = lease, within = 2*s }) end)
-  sleep(1*s)
-  spawn(function()
-    local began = now()
-    again, why = waiter:lock("door", { lease = lease, within = 20*s })
-    waited = now() - began
-  end)
-  sleep(0.7*s)
-  local queue = third:range("door/", "door0") -- A waiter's value has one mark per attempt.
-  local waits = queue and #queue == 2 and #queue[1].value ~= #queue[2].value
-  sleep(random(0.1, 0.4))
-  holder:unlock(held)
-  local other = third:lock("door", { within = 3*s })
-  -- A corrupt frame or a request timeout also ends the attempt.
-  local is_cut_off = why and (why.code == "unavailable" or why.code == "timeout" and waited < 20*s)
-  expect(again or not other or not waits or is_cut_off, "the first waiter acquires the lock")
-  sleep(2*s)
-end
+end }
 
 -- A follower crashes during a lock attempt. The failed attempt must leave no key behind, although its lease
 -- survives.
----@type swarm.sequence
-local function cleanup_after_crash(swarm, leader, m)
-  local c, E, term, left = swarm.c, swarm.world.cluster.election, leader.term, 0
-  c:network { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 }
+all.lock_cleanup_after_crash = { run = function(swarm, c, leader, m)
+  local term, left = leader.term, 0
+  swarm:clean_network()
   local other = c:client { timeout = 5*s }
   for _ = 1, 5 do
     local cli = c:client { endpoints = m, timeout = 30*s, reconnect = 1*s } -- Allow time for the restart.
@@ -79,25 +51,24 @@ local function cleanup_after_crash(swarm, leader, m)
     sleep(random() * E / 50)
     if m.alive then m:crash() end
     sleep(random() * E)
-    compound.revive { m }
+    kit.revive { m }
     local lock, err
     if try then lock, err = try:await() end
     if lock then cli:unlock(lock) end
-    if not setup.leads(leader, term) then break end -- A leader change can drop the cleanup request.
+    if not kit.leads(leader, term) then break end -- A leader change can drop the cleanup request.
     if err and not other:lock(name, { within = 10*s }) and not other:lock(name, { within = 10*s }) then
       left = left + 1
     end
   end
   -- A restarting member may drop one cleanup request.
   expect(left <= 1, "a failed attempt does not block the lock")
-  c:network(swarm.world.network)
-end
+  swarm:set_network(swarm.world.network)
+end }
 
 -- High-latency clients contend for one lock, so waiters act on stale information.
----@type swarm.sequence
-local function contention(swarm)
-  local c, E, count, over = swarm.c, swarm.world.cluster.election, random(3, 5), 0
-  c:network { latency = { E / 2000, E / 400 }, loss = 0, corrupt = 0 }
+all.lock_contention = { run = function(swarm, c)
+  local count, over = random(3, 5), 0
+  swarm:clean_network()
   for _ = 1, count do
     local cli = c:client { timeout = 10*s }
     for _, m in ipairs(c:members()) do
@@ -121,15 +92,12 @@ local function contention(swarm)
     end)
   end
   eventually(function() return over == count end, { within = 5*min })
-  c:network(swarm.world.network)
-end
+  swarm:set_network(swarm.world.network)
+end }
 
 -- Attempts share a lease, and some time out just as the lock is released. They must neither release it for the
 -- others nor leave a key behind.
----@type swarm.sequence
-local function shared_lease(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  local leader = setup.quiesce(swarm)
+all.locks_sharing_a_lease = { is_quiet = true, run = function(_, c, leader, m)
   local term, cli, other = leader.term, c:client { endpoints = m, timeout = 5*s }, c:client { timeout = 5*s }
   local lease, left, is_sent = cli:grant(600), 0, false
   -- Writes applied through a snapshot get no response.
@@ -151,17 +119,14 @@ local function shared_lease(swarm, _, m)
     local lock = early or other:lock(name, { within = 5*s })
     if lock then other:unlock(lock) else left = left + 1 end
   end
-  local is_stable = setup.leads(leader, term) and m.alive and not is_sent
+  local is_stable = kit.leads(leader, term) and m.alive and not is_sent
   expect(left == 0 or not is_stable, "the lock is free after all attempts end")
   if lease then lease:revoke() end
-  setup.resume(swarm)
-end
+end }
 
 -- A waiter must still get the lock after earlier waiters time out.
----@type swarm.sequence
-local function earlier_waiters_time_out(swarm, _, m)
-  local c = swarm.c
-  local leader, holder, tries = setup.quiesce(swarm), c:client { timeout = 5*s }, {}
+all.earlier_waiters_time_out = { is_quiet = true, run = function(_, c, leader, m)
+  local holder, tries = c:client { timeout = 5*s }, {}
   local term, held = leader.term, holder:lock("patient", { within = 5*s })
   for i = 1, 3 do
     local patience = i == 3 and 1*min or random(1.0, 2.0)
@@ -170,24 +135,21 @@ local function earlier_waiters_time_out(swarm, _, m)
   end
   sleep(4*s)
   if held then holder:unlock(held) end
-  local is_stable = held and m.alive and setup.leads(leader, term)
+  local is_stable = held and m.alive and kit.leads(leader, term)
   expect(tries[3]:await() or not is_stable, "every waiter acquires the lock")
-  setup.resume(swarm)
-end
+end }
 
 -- A member is partitioned between creating a waiter's key and reading its position. The failed attempt must delete
 -- the key.
----@type swarm.sequence
-local function cleanup_after_partition(swarm, _, m)
-  local c, E = swarm.c, swarm.world.cluster.election
-  local leader, other = setup.quiesce(swarm), c:client { timeout = 5*s }
+all.lock_cleanup_after_partition = { is_quiet = true, run = function(_, c, leader, m)
+  local other = c:client { timeout = 5*s }
   local term, cli = leader.term, c:client { endpoints = m, timeout = E / 2 }
-  for round = 1, m ~= leader and 3 or 0 do
+  for round = 1, 3 do
     local lease, name, before = cli:grant(120), "severed" .. cli.id .. "/" .. round, m.revision
-    if not lease or not setup.leads(leader, term) then break end
+    if not lease or not kit.leads(leader, term) then break end
     local is_over = false
     when(function(one) return one == m and not is_over and m.revision > before end, function()
-      c:partition({ m }, setup.others(c:members { removed = true }, m))
+      c:partition({ m }, kit.others(c:members { removed = true }, m))
     end)
     local try = cli:async("lock", name, { lease = lease, within = 10*s })
     sleep(0.45 * E) -- Heal in time for the cleanup request.
@@ -195,18 +157,14 @@ local function cleanup_after_partition(swarm, _, m)
     c:heal()
     if not try:await() then
       local lock = other:lock(name, { within = 5*s })
-      expect(lock or not m.alive or not setup.leads(leader, term), "a failed attempt does not block the lock")
+      expect(lock or not m.alive or not kit.leads(leader, term), "a failed attempt does not block the lock")
     end
   end
-  setup.resume(swarm)
-end
+end }
 
 -- Clients wait for a lock whose key predates a compaction. The `restraint` checker verifies that they do not
 -- busy-loop.
----@type swarm.sequence
-local function wait_across_compaction(swarm, _, m)
-  local c = swarm.c
-  local leader = setup.quiesce(swarm)
+all.lock_across_compaction = { is_quiet = true, run = function(_, c, leader, m)
   local term, holder, writer, waits = leader.term, c:client { timeout = 5*s }, c:client { timeout = 5*s }, {}
   local held, is_early = holder:lock("lasting", { within = 5*s }), random(2) == 1
   local function line_up()
@@ -228,19 +186,9 @@ local function wait_across_compaction(swarm, _, m)
     sleep(10*s)
     holder:unlock(held)
     sleep(2*s)
-    local is_stable = m.alive and setup.leads(leader, term)
+    local is_stable = m.alive and kit.leads(leader, term)
     expect(waits[1].try.done and waits[1].try.value or not is_stable, "the first waiter acquires the lock")
   end
-  setup.resume(swarm)
-end
+end }
 
-return {
-  paused_lock_holders = paused_holders,
-  overlapping_lock_attempts = overlapping_attempts,
-  lock_cleanup_after_crash = cleanup_after_crash,
-  lock_contention = contention,
-  locks_sharing_a_lease = shared_lease,
-  earlier_waiters_time_out = earlier_waiters_time_out,
-  lock_cleanup_after_partition = cleanup_after_partition,
-  lock_across_compaction = wait_across_compaction,
-}
+return all

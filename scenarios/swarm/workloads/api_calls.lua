@@ -137,10 +137,7 @@ local kinds = {
 ---@param swarm swarm.state
 ---@param cli faultline.client
 function api_calls.run(swarm, cli)
-  while not swarm.is_over do
-    choose(kinds)(cli, swarm.c, swarm)
-    sleep(random(0.0, 0.5))
-  end
+  swarm:work(0.5*s, function() choose(kinds)(cli, swarm.c, swarm) end)
 end
 
 -- Independent requests that need no arguments.

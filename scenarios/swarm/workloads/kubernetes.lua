@@ -48,7 +48,7 @@ end
 function kubernetes.run(swarm, cli)
   local cache, compact_to, compacted_at = {}, nil, now()
   spawn(reflect, swarm, cli, cache)
-  while not swarm.is_over do
+  swarm:work(400*ms, function()
     local key = FIRST .. random(6)
     local lease = random(10) == 1 and cli:grant(3*s) or nil
     local write = cache[key] and random(3) == 1 and { "delete", key }
@@ -59,8 +59,7 @@ function kubernetes.run(swarm, cli)
       if compact_to then cli:compact(compact_to) end
       compact_to, compacted_at = reply.revision, now()
     end
-    sleep(random() * 400*ms)
-  end
+  end)
 end
 
 return kubernetes

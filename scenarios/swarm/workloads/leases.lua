@@ -1,6 +1,8 @@
 -- Performs random operations on leases and their keys. It expects nothing: the checker `lease` reads each lease at both
 -- of its ends.
 
+local kit = require "toolkit"
+
 local leases = { LONG_TTL = 1*hour }
 
 local BURST_COUNT = 20
@@ -92,25 +94,10 @@ local PAUSES = {
   function(left) return left + 2*s end,
 }
 
--- A run deals the operations like cards, so that a few leases have them all.
----@type table<string, integer[]>
-local decks = {}
-
----@type fun(name: string, count: integer): integer
-local function deal(name, count)
-  local deck = decks[name] or {}
-  decks[name] = deck
-  if #deck == 0 then
-    for card = 1, count do deck[card] = card end
-    shuffle(deck)
-  end
-  return table.remove(deck)
-end
-
 ---@param held swarm.held_lease
 ---@param deck string
 local function operate(held, deck)
-  local card = deal(deck, leases.OPERATION_COUNT)
+  local card = kit.deal(deck, leases.OPERATION_COUNT) -- A few leases thus have all operations.
   if card <= #ON_LEASE or held.lease:emulated() then
     ON_LEASE[(card - 1) % #ON_LEASE + 1](held)
   else
@@ -164,14 +151,16 @@ end
 function leases.step(client)
   if random(8) == 1 then leases.hold(client, leases.LONG_TTL) end -- A long lease must not delay short ones.
   leases.use(client, random(2, 5))
-  sleep(random() * 1*s)
 end
+
+---@return boolean
+function leases.apply() return offers("leases") and offers("registers") and checker_runs("lease") end
 
 -- Takes leases that live through a scripted case, without any request during it.
 ---@param c faultline.cluster
 ---@return fun() release shows whether the present leader still knows the long lease, and its keys
 function leases.accompany(c)
-  if not (offers("leases") and offers("registers") and checker_runs("lease")) then return function() end end
+  if not leases.apply() then return function() end end
 
   local client = c:client { timeout = 3 * math.max(E, 1*s), reconnect = 1*s }
   local long = leases.hold(client, 24*hour, 2)

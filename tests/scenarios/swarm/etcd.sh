@@ -39,7 +39,7 @@ scenario "alarm" { seeds = 1, cluster = { members = 1, quota = 64*KiB }, run = f
   local client = c:client()
   while client:put("large", ("x"):rep(16*KiB)) do sleep(100*ms) end
   local cluster = { election = 1*s, quota = param("has_quota", true) and 64*KiB or nil }
-  faults.await_answer({ c = c, world = { cluster = cluster, answers = { within = 3*s } } }, client)
+  faults.begin(c, { cluster = cluster, answers = { within = 3*s } }):await_answer(client)
 end }
 LUA
 on_etcd 0 '1 held' run copy/alarm.lua

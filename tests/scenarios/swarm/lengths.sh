@@ -25,7 +25,7 @@ cat >>swarm/servers.lua <<'LUA'
   end,
 }
 LUA
-sed -i 's/^    if feature then$/& needs.names = (needs.names or "") .. "," .. name/' swarm/etcd/features.lua
+sed -i 's/^    local feature = all.name.$/& needs.names = (needs.names or "") .. "," .. name/' swarm/etcd/features.lua
 compiler=$2
 set -- run swarm/servers.lua -v --jobs 1 --param length=mixed # It turns the first pass off.
 

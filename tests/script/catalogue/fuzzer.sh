@@ -39,7 +39,7 @@ shows 'a goroutine is held at' --param workloads=registers --param holds=true ||
 shows 'receives Watch' --param workloads=proxy || fail "no watch event came through the proxy"
 ! seeds=1 shows ' paused$\|is held at\|receives Watch' --param workloads=registers || fail "these occur without being asked for"
 
-cp -r "$root/scenarios/swarm/etcd" "$root/scenarios/swarm/programs" .
+cp -r "$root/scenarios/swarm/etcd" "$root/scenarios/swarm/toolkit.lua" .
 administer='require("etcd.administration").run { c = c, newcomers = 0, operators = 0 }'
 write_case "c:await_healthy() $administer expect(c:client():put('k', 'v'))"
 on_etcd 0 ' 1 held' run case.lua

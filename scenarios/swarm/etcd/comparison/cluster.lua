@@ -1,6 +1,7 @@
 -- What the comparison knows of its cluster, and the requests with which it keeps that cluster predictable. After each
 -- change, the members settle and leadership moves to one that the seed has chosen. Roles are therefore comparable.
 
+local kit = require "toolkit"
 local normal = require "etcd.comparison.normal"
 
 ---@class comparison.node
@@ -34,13 +35,7 @@ cluster.PASSWORD, cluster.TIMEOUT = "secret", 9*s -- etcd's own timeout of 7 s c
 
 ---@param test fun(node: comparison.node): any
 ---@return comparison.node[]
-function cluster.where(test)
-  local nodes = {}
-  for _, node in ipairs(cluster.nodes) do
-    if test(node) then table.insert(nodes, node) end
-  end
-  return nodes
-end
+function cluster.where(test) return kit.filter(cluster.nodes, test) end
 
 ---@type fun(node: comparison.node): boolean
 function cluster.is_up(node) return node.state == "up" end
@@ -58,11 +53,8 @@ function cluster.pick(list) return list[random(math.max(#list, 1))] end
 ---@return integer up
 ---@return integer all
 function cluster.count_voters()
-  local count = 0
-  for _, member in ipairs(cluster.listed) do
-    if not member.isLearner then count = count + 1 end
-  end
-  return #cluster.where(cluster.is_up_voter), count
+  local voters = kit.filter(cluster.listed, function(member) return not member.isLearner end)
+  return #cluster.where(cluster.is_up_voter), #voters
 end
 
 ---@param node comparison.node

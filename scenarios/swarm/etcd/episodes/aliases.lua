@@ -2,11 +2,10 @@
 -- they also meet that fuzzer's features, cluster sizes and random faults.
 
 local Dice = require "etcd.episodes.dice"
-local faults = require "faults"
+local kit = require "toolkit"
 local operations = require "etcd.episodes.operations"
 local passage = require "paths.passage"
 local Series = require "etcd.episodes.series"
-local setup = require "sequences.setup"
 
 local EPISODE_COUNT = 3
 local MAINTENANCE = { "defrag", "backup", "compact", "inspect", "restart", "install_snapshot", "watch" }
@@ -80,7 +79,7 @@ end
 ---@param swarm swarm.state
 ---@return episodes.state
 local function shared_state(swarm)
-  if not swarm.operations then swarm.operations = operations.new_state(swarm, setup.voters(swarm.c), false) end
+  if not swarm.operations then swarm.operations = operations.new_state(swarm, kit.voters(swarm.c), false) end
   return swarm.operations
 end
 
@@ -92,10 +91,10 @@ local function workload(names, longest_pause, uses)
   return function(swarm)
     local state, dice = shared_state(swarm), Dice.new()
     for _, use in ipairs(uses or {}) do state.uses[use] = dice:one_in(4) end
-    while state.members[1] and not swarm.is_over do
+    if not state.members[1] then return end
+    swarm:work(function() return dice:between(0, longest_pause) end, function()
       operations.run(state, dice:choose(names), dice:choose(state.members), dice)
-      sleep(dice:between(0, longest_pause))
-    end
+    end)
   end
 end
 
@@ -115,7 +114,7 @@ function aliases.inject_snapshot(swarm, m)
 
   local state = shared_state(swarm)
   if not (state.clients[m] and operations.applies(state, "install_snapshot")) then
-    return faults.inject(swarm, "isolate", { on = m })
+    return swarm:inject("isolate", { on = m })
   end
   operations.start(state, "install_snapshot", m, Dice.new())
   return nil

@@ -22,6 +22,9 @@ end
 ---@return episodes.dice
 function Dice:split() return setmetatable({ state = self:next() }, Dice) end
 
+---@return episodes.dice # which repeats the draws of this one
+function Dice:copy() return setmetatable({ state = self.state }, Dice) end
+
 ---@param count integer
 ---@return integer # from 1 to `count`
 function Dice:roll(count) return self:next() % count + 1 end

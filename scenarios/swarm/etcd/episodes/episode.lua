@@ -4,6 +4,7 @@
 --          blocked. The goroutine is then released, and may wait at a further site.
 --   kill   The member crashes or loses power after one of the operation's syncs or renames.
 
+local dimensions = require "dimensions"
 local operations = require "etcd.episodes.operations"
 local recovery = require "etcd.episodes.recovery"
 local rehearsal = require "etcd.episodes.rehearsal"
@@ -15,6 +16,10 @@ local HOLDS_MAX, COSTLY_HOLDS_MAX = 10, 3
 local CHEAP = { "write", "read", "watch", "watch", "compact", "defrag", "renew", "flood" }
 local ORDINARY = { "write", "write", "write", "write", "watch", "watch", "read", "compact", "lease" }
 
+-- A hold ends when the disks fall idle, so it can have no further load or fault. The end of a change of membership
+-- needs healthy peers.
+local DIMENSIONS = { kill = dimensions.all_but(), hold = dimensions.all_but("overlap", "down", "stall", "errors") }
+
 local episode = {}
 
 ---@class episodes.plan what the episodes of a boot share
@@ -24,6 +29,7 @@ local episode = {}
 ---@field partners string[] the operations that may run meanwhile
 ---@field chosen_partners? string[] by the user; no other operation then does
 ---@field interruption? "hold"|"kill" nil for either
+---@field has_dimensions? boolean
 
 -- An operation is blocked if it does not wait on purpose, and no member has used its disk for a round of the server's
 -- background work. A request and its reply need far less time.
@@ -112,7 +118,9 @@ end
 ---@param m faultline.member
 ---@param dice episodes.dice
 ---@param title? string nil runs the operation with the same draws, and kills nothing
-local function kill(state, plan, m, dice, title)
+---@param has_errors? boolean the next sync fails instead
+local function kill(state, plan, m, dice, title, has_errors)
+  local await_error
   local step, how, trigger = dice:choose(plan.steps.disk), dice:choose { "crash", "power_off" }, nil
   local nth = step.nth + dice:choose { 0, 0, 0, 1, 2 } -- The operation may have more to write than in the rehearsal.
   operations.run(state, plan.operation, m, dice, function()
@@ -120,12 +128,13 @@ local function kill(state, plan, m, dice, title)
       note(("%s is interrupted"):format(title))
       state.interruption_count = state.interruption_count + 1
       state.killed_at = now()
-      m[how](m)
+      if has_errors then await_error = dimensions.fail_sync(m, 1) else m[how](m) end
     end)
     if not title then trigger:cancel() end
   end)
   sleep(BACKGROUND_ROUND)
   if trigger then trigger:cancel() end
+  if await_error then await_error() end
 end
 
 ---@param state episodes.state
@@ -162,15 +171,19 @@ function episode.run(state, plan, number, dice, is_interrupted)
   local steps, title = plan.steps, nil
   if is_interrupted then title = ("episode %d: %s on %s"):format(number, plan.operation, m.name) end
   local interruption = dice:choose { "hold", "hold", "kill" }
-  if #steps.disk == 0 then interruption = "hold" elseif #steps.sites == 0 then interruption = "kill" end
+  if #steps.sites == 0 then interruption = "kill" end
   interruption = plan.interruption or interruption
-  if interruption == "kill" and #steps.disk > 0 then
-    kill(state, plan, m, dice:split(), title)
-  else
-    hold(state, plan, m, dice:split(), title)
-  end
+  if #steps.disk == 0 then interruption = "hold" end
 
-  recovery.run(state)
+  local own_dice, may_vary = dice:split(), plan.has_dimensions and not operations.all[plan.operation].changes_members
+  dimensions.around(state.swarm, may_vary and title and DIMENSIONS[interruption] or nil, m, function(varied)
+    local has_errors = varied.errors and state.swarm.world.cluster.ordered_names -- See paths.hardest_kill.
+    local interrupt = interruption == "kill" and kill or hold
+    interrupt(state, plan, m, own_dice:copy(), title, has_errors)
+    varied:finish()
+    recovery.run(state)
+    if varied.second_fault or varied.repetition then state.connected_at = now() + 2*s end
+  end)
   send_ordinary_requests(state, m, dice:split(), 4)
   sleep(BACKGROUND_ROUND)
   recovery.verify(state, m, dice:split())

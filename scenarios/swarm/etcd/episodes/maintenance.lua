@@ -2,8 +2,8 @@
 -- a change of membership, which recovery.lua undoes. None expects anything.
 
 local api = require "etcd.api"
+local kit = require "toolkit"
 local requests = require "etcd.episodes.requests"
-local setup = require "sequences.setup"
 
 local CONNECTED_TIME = 5*s -- etcd refuses a change of membership until its peers have been connected for so long.
 local CHANGE_TIME = 3*s
@@ -20,7 +20,7 @@ local function request(task, name, m) requests.all[name].run(task:helper(), m) e
 ---@param task episodes.task
 ---@param m faultline.member
 ---@return faultline.member[]
-local function peers_of(task, m) return setup.others(task.state.members, m) end
+local function peers_of(task, m) return kit.others(task.state.members, m) end
 
 -- --- the store ---
 
@@ -165,7 +165,7 @@ local function send_snapshot(task, receiver, sender)
   local leader = await_other_leader(task, receiver)
   local has_short_log = state.swarm.world.cluster.catchup_entries ~= nil
   if leader then
-    sender = sender or has_short_log and leader or setup.others(state.members, receiver, leader)[1]
+    sender = sender or has_short_log and leader or kit.others(state.members, receiver, leader)[1]
     for _ = 1, state.swarm.world.cluster.snapshot_entries + 3 do request(task, "write", leader) end
     request(task, "read", sender)
     if not has_short_log then restart(task, sender, "crash") end
@@ -191,7 +191,7 @@ all.install_snapshot = {
 all.send_snapshot = {
   needs = "snapshots", role = "follower", prepares = true, is_costly = true,
   run = function(task, m)
-    local receivers = setup.others(task.state.members, m, task.c:leader() or m)
+    local receivers = kit.others(task.state.members, m, task.c:leader() or m)
     send_snapshot(task, receivers[1], m)
   end,
 }
@@ -209,7 +209,7 @@ local function membership(change)
     task:begin()
     change(task, m)
   end
-  return { needs = "peers", prepares = true, is_costly = true, run = run }
+  return { needs = "peers", prepares = true, is_costly = true, changes_members = true, run = run }
 end
 
 ---@param task episodes.task

@@ -14,6 +14,7 @@ local Task = require "etcd.episodes.task"
 ---@field prepares? boolean it calls task:begin() itself
 ---@field is_request? boolean its steps are the ordinary work that the other operations' rehearsals leave out
 ---@field is_background? boolean likewise, and those of requests leave them out too
+---@field changes_members? boolean
 ---@field ends_process? boolean its steps end with the member's process
 ---@field weight? integer how many boots of a round rehearse it, if it has many steps; default: 1
 ---@field is_costly? boolean it starts a process, or waits for an election

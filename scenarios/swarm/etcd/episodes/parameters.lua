@@ -2,6 +2,7 @@
 
 local choices = require "choices"
 local dimensions = require "dimensions"
+local kit = require "toolkit"
 local operations = require "etcd.episodes.operations"
 
 local parameters = {}
@@ -12,7 +13,7 @@ local OF_SERVERS = {
   "administration", "audit", "bootstrap_faults", "chains", "condition", "discovery", "downgrade", "duration", "ending",
   "faults", "features", "handovers", "holds", "lasting_holds", "learners", "length", "lock_holds", "objects", "path",
   "revoke_leases", "rounds", "sequence", "socket_buffer", "timed_faults", "timer", "triggered", "turns", "upgrade",
-  "workloads", table.unpack(dimensions.NAMES),
+  "workloads",
 }
 
 ---@return string? # the option or parameter that asks for servers.lua
@@ -31,8 +32,11 @@ function parameters.select_episodes()
   return own ~= nil
 end
 
----@return boolean
-function parameters.exclude_episodes() return not parameters.select_episodes() and choice_of_servers() ~= nil end
+-- Without a parameter of episodes, a dimension asks for the paths.
+---@return any
+function parameters.exclude_episodes()
+  return not parameters.select_episodes() and (choice_of_servers() or dimensions.declare())
+end
 
 ---@return string[]? meanwhile
 ---@return string? interruption
@@ -41,14 +45,8 @@ function parameters.read()
   declare_param("meanwhile", { values = { "any", table.unpack(operations.NAMES) }, list = true })
   declare_param("interruption", { values = { "hold", "kill", "any" } })
 
-  local given, interruption = param("meanwhile", "any"), param("interruption", "any")
-  local meanwhile
-  if not ("," .. given .. ","):find ",any," then
-    meanwhile = {}
-    for name in given:gmatch "[^,]+" do table.insert(meanwhile, name) end
-  end
-  if interruption == "any" then return meanwhile, nil end
-  return meanwhile, interruption
+  local meanwhile, interruption = kit.split(param("meanwhile", "any")), param("interruption", "any")
+  return not kit.has(meanwhile, "any") and meanwhile or nil, interruption ~= "any" and interruption or nil
 end
 
 return parameters

@@ -1,6 +1,7 @@
 -- Brings the cluster back to its initial members after an episode, and asks a member for the state that it must have.
 
 local administration = require "etcd.administration"
+local kit = require "toolkit"
 local operations = require "etcd.episodes.operations"
 local requests = require "etcd.episodes.requests"
 
@@ -56,8 +57,7 @@ local function restore_members(state)
 
   for _, m in ipairs(state.members) do
     if not listed[m.member_id] then
-      if m.alive then m:crash() end
-      m:wipe()
+      kit.wipe { m }
       sleep(math.max(0, state.connected_at + 6*s - now()))
       administration.add(c, { on = m })
       state.connected_at = now()

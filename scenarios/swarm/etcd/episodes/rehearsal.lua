@@ -1,10 +1,10 @@
 -- Learns the steps of an operation by running it once: the lock sites that it passes and ordinary work does not, and
 -- its syncs and renames.
 
+local kit = require "toolkit"
 local operations = require "etcd.episodes.operations"
 local recovery = require "etcd.episodes.recovery"
 local requests = require "etcd.episodes.requests"
-local setup = require "sequences.setup"
 
 local rehearsal = {}
 
@@ -29,7 +29,7 @@ local function learn_ordinary_work(state, operation, m, dice)
   if operation.is_background then return is_ordinary end
 
   passed_sites(m)
-  for _, peer in ipairs(setup.others(state.members, m)) do state.c:reset(m, peer) end
+  for _, peer in ipairs(kit.others(state.members, m)) do state.c:reset(m, peer) end
   state.clients[m]:leases()
   if not operation.is_request then
     for _, name in ipairs { "watch", "write", "read" } do operations.run(state, name, m, dice) end

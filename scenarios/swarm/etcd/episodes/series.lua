@@ -3,10 +3,10 @@
 local api = require "etcd.api"
 local Dice = require "etcd.episodes.dice"
 local episode = require "etcd.episodes.episode"
+local kit = require "toolkit"
 local operations = require "etcd.episodes.operations"
 local rehearsal = require "etcd.episodes.rehearsal"
 local requests = require "etcd.episodes.requests"
-local setup = require "sequences.setup"
 
 -- The share of seeds that use each part of the API. A frequent bug of one part thus leaves most seeds to the others.
 local USES = {
@@ -25,6 +25,7 @@ Series.__index = Series
 ---@field operation string
 ---@field meanwhile? string[] default: any
 ---@field interruption? "hold"|"kill" default: either
+---@field has_dimensions? boolean no other case is under way
 
 ---@param state episodes.state
 ---@param choice episodes.choice
@@ -32,11 +33,8 @@ Series.__index = Series
 local function partners_of(state, choice)
   local partners = {}
   for _, name in ipairs(choice.meanwhile or operations.NAMES) do
-    local turns = CHEAP_TURNS
-    if operations.all[name].is_costly then turns = 1 end
-    if operations.applies(state, name) then
-      for _ = 1, turns do table.insert(partners, name) end
-    end
+    local turns = operations.all[name].is_costly and 1 or CHEAP_TURNS
+    if operations.applies(state, name) then kit.pad(partners, #partners + turns, name) end
   end
   return partners
 end
@@ -46,7 +44,7 @@ end
 ---@param choice episodes.choice
 ---@return episodes.series? series nil if the cluster lacks what the operations need
 function Series.rehearse(swarm, choice)
-  local state = operations.new_state(swarm, setup.voters(swarm.c), api.has_gateway(swarm))
+  local state = operations.new_state(swarm, kit.voters(swarm.c), api.has_gateway(swarm))
   local partners, operation = partners_of(state, choice), operations.all[choice.operation]
   if not operations.applies(state, choice.operation) or #partners == 0 then return nil end
 
@@ -54,7 +52,7 @@ function Series.rehearse(swarm, choice)
   local role = operation.role or dice:choose { "leader", "leader", "follower" }
   local plan = {
     operation = choice.operation, interruption = choice.interruption, partners = partners,
-    chosen_partners = choice.meanwhile, is_leader = role == "leader",
+    chosen_partners = choice.meanwhile, is_leader = role == "leader", has_dimensions = choice.has_dimensions,
   }
   operations.watch_disks(state)
   if operation.needs == "old leases" then requests.age_leases(state) end

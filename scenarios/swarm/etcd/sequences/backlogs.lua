@@ -1,9 +1,7 @@
 -- etcd works in batches, and a light workload never fills one. These sequences cross the batches' limits.
 
 local api = require "etcd.api"
-local padded_value = require "programs.padded_value"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
+local kit = require "toolkit"
 
 local WATCH_BATCH_REVISIONS, WATCHES_PER_SYNC, DATABASE_BATCH_ROWS, TRANSACTION_OPERATIONS = 1000, 512, 10000, 128
 
@@ -46,7 +44,7 @@ all.watch_backlog = {
     local absent = { table.unpack(on.followers, 1, #on.followers // 2) }
     for _, m in ipairs(absent) do m:pause() end
     slow:pause()
-    for _ = 1, 4 do cli:put("backlog/large", padded_value(48*KiB)) end -- Fills the stream's window.
+    for _ = 1, 4 do cli:put("backlog/large", kit.padded_value(48*KiB)) end -- Fills the stream's window.
     for _ = 0, WATCH_BATCH_REVISIONS // 150 do
       api.batch(cli, 150, function(i)
         local puts = { { "put", "backlog/a" .. i % 3, unique_value() }, { "put", "backlog/b", unique_value() } }
@@ -80,7 +78,7 @@ all.many_watches = {
         opened = opened + 1
       end)
     end
-    stage.await(10*s, function() return opened == count end)
+    kit.await(10*s, function() return opened == count end)
     if random(2) == 1 then cli:compact(first + 3) end
     sleep(300*ms)
     for i = 1, count do
@@ -103,7 +101,7 @@ all.large_history = {
     local last = api.batch(cli, count, function() return "txn", { success = puts } end)
       and own:put("backlog/last", unique_value())
     if not (first and last and m:defrag()) then return false end
-    stage.reboot { m }
+    kit.reboot { m }
     on.c:await_healthy { within = 60*s }
     for revision = last - 6, last do own:range("backlog/", "backlog0", { rev = revision }) end
     api.drain(watch(own, { rev = last - 6 }), last)
@@ -125,9 +123,9 @@ all.large_events = {
   run = function(on)
     local cli = on:patient_client(on.leader)
     if not api.has_flag(on.c, "max-request-bytes") then
-      api.refuses("a request above its limit", cli:put("backlog/huge", padded_value(1537*KiB)))
+      api.refuses("a request above its limit", cli:put("backlog/huge", kit.padded_value(1537*KiB)))
     end
-    for i = 1, 3 do cli:put("backlog/" .. i, padded_value(700*KiB)) end
+    for i = 1, 3 do cli:put("backlog/" .. i, kit.padded_value(700*KiB)) end
     local fragmented = watch(cli, { prev_kv = true, fragment = true })
     local revision = cli:delete("backlog/", "backlog0")
     local has_arrived = revision and api.drain(fragmented, revision)
@@ -158,7 +156,7 @@ all.lease_queue = {
     local term = leader.term
     sleep(longest + E + 1.5*s)
     local left = cli:range("queued/3", "queued0")
-    if not (left and setup.leads(leader, term)) then return false end
+    if not (left and kit.leads(leader, term)) then return false end
     expect(#left == 0, "a healthy cluster ends a lease when it is due")
     leases[9]:keepalive()
     leases[2]:revoke()

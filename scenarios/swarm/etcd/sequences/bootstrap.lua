@@ -2,8 +2,7 @@
 -- machines, which all must still be members.
 
 local features = require "etcd.features"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
+local kit = require "toolkit"
 
 local KEY, PATIENCE = "bootstrap", 60*s
 
@@ -24,14 +23,6 @@ local function has_only_founders(swarm)
   return #swarm.c == swarm.world.cluster.members and swarm.world.cluster.start ~= "none"
 end
 
----@param members faultline.member[]
-local function wipe(members)
-  for _, m in ipairs(members) do
-    if m.alive then m:crash() end
-    m:wipe()
-  end
-end
-
 -- The member has lost its votes and its log, so it must not return under its old id.
 all.wiped_member = {
   state = "a wiped member was refused under its old id", voters = 3, applies = has_only_founders,
@@ -43,7 +34,7 @@ all.wiped_member = {
     m:wipe()
     m:restart()
 
-    expect(stage.await(PATIENCE, function() return not m.alive end), "a member without its data does not start")
+    expect(kit.await(PATIENCE, function() return not m.alive end), "a member without its data does not start")
     expect(m.exit:find "bootstrapped", "a member without its data is refused before it takes part")
     m:restart { image = image }
     return true
@@ -61,7 +52,7 @@ all.new_token = {
     local has_written = on:patient_client(old):put(KEY, unique_value())
     c:declare { tolerance = "lossy", intends = { "several_clusters" } }
     old:crash()
-    wipe(on.followers)
+    kit.wipe(on.followers)
     c:bootstrap { token = new_token(), only = on.followers }
     local leader = c:await_leader { within = PATIENCE }
 
@@ -72,7 +63,7 @@ all.new_token = {
     expect(not value, "a new cluster has no old key")
 
     local has_met = old.alive
-    wipe { old }
+    kit.wipe { old }
     c:start(old)
     return has_written and has_met and value == nil
   end,
@@ -85,16 +76,16 @@ all.mismatched_bootstrap = {
   run = function(on)
     local c = on.c
     c:declare { tolerance = "lossy", intends = { "several_clusters", "refused_start" } }
-    wipe(c:members())
+    kit.wipe(c:members())
     c:bootstrap { token = new_token(), member = { [2] = { token = new_token() }, [3] = { peers = { 1, 3 } } } }
     expect(not c:client { timeout = 3*s + 4 * E }:put(KEY, unique_value()), "members that disagree form no cluster")
 
     local ids = {}
     for _, m in ipairs(c:members()) do
-      expect(not (m.cluster_id and setup.has(ids, m.cluster_id)), "the token and the peers decide the cluster's id")
+      expect(not (m.cluster_id and kit.has(ids, m.cluster_id)), "the token and the peers decide the cluster's id")
       table.insert(ids, m.cluster_id)
     end
-    wipe(c:members())
+    kit.wipe(c:members())
     c:bootstrap { token = new_token() }
     return #ids == #c
   end,

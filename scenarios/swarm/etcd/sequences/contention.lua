@@ -3,8 +3,9 @@
 
 local administration = require "etcd.administration"
 local api = require "etcd.api"
+local choices = require "choices"
 local interleavings = require "programs.interleavings"
-local padded_value = require "programs.padded_value"
+local kit = require "toolkit"
 local schema = require "etcd.requests.schema"
 local values = require "etcd.requests.values"
 
@@ -21,16 +22,12 @@ local all = {}
 
 ---@param on swarm.stage
 ---@return faultline.member
-local function any_voter(on) return choose { on.leader, table.unpack(on.followers) } end
+local function any_voter(on) return choose(on:voters()) end
 
 ---@param object string
 ---@return string[] names
 local function calls_on(object)
-  local found = {}
-  for name, call in pairs(schema.calls) do
-    if call.touches:find(object) then table.insert(found, name) end
-  end
-  return found
+  return kit.filter(choices.keys(schema.calls), function(name) return schema.calls[name].touches:find(object) end)
 end
 
 -- A version that lacks an endpoint closes the connection without reading the body, and that reset can overtake its 404.
@@ -206,7 +203,7 @@ all.full_store = {
     administration.remove_learners(on.c)
 
     -- etcd compares the size of its last commit, so a burst of writes overshoots the quota.
-    api.batch(cli, 8, function(i) return "put", "full/" .. i, padded_value(on.swarm.world.cluster.quota // 6) end)
+    api.batch(cli, 8, function(i) return "put", "full/" .. i, kit.padded_value(on.swarm.world.cluster.quota // 6) end)
     sleep(on.swarm.world.cluster.commit_interval or 200*ms)
     local is_full = not cli:put(KEY, unique_value())
     for _ = 1, 2 * ROUNDS do contend(on, m, "key", focus, false) end

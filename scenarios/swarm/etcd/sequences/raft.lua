@@ -2,9 +2,8 @@
 
 local administration = require "etcd.administration"
 local api = require "etcd.api"
+local kit = require "toolkit"
 local sequences = require "programs.sequences"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
 
 ---@type table<string, swarm.server_sequence>
 local all = {}
@@ -24,8 +23,8 @@ all.second_vote = {
       on:separate({ voter }, { first })
     end)
     spawn(function() c:move_leader(first) end)
-    if not stage.await(E, function() return term end) then return false end
-    stage.reboot { voter }
+    if not kit.await(E, function() return term end) then return false end
+    kit.reboot { voter }
     sleep(E / 10)
     voter:clock { drift = -0.8 }
     for _, point in ipairs { "receive MsgVote", "receive MsgPreVote" } do
@@ -34,7 +33,7 @@ all.second_vote = {
     on:separate { first }
     c:reset(voter)
     for _, m in ipairs(rivals) do m:resume() end
-    stage.await(3 * E, function() return is_asked end)
+    kit.await(3 * E, function() return is_asked end)
     sleep(E / 4)
     voter:clock { drift = 0 }
     return is_asked
@@ -52,12 +51,12 @@ all.reelected_leader = {
     for _ = 1, 2 do
       on.clients[leader.name]:async("txn", { failure = { { "put", "absent", filler } } })
     end
-    stage.await(3 * E, function() return leader.role ~= "leader" end)
-    stage.reboot { leader }
+    kit.await(3 * E, function() return leader.role ~= "leader" end)
+    kit.reboot { leader }
     c:reset(leader)
     local quorum = on:split(on:quorum_size())
     on:separate(quorum)
-    return stage.elect(quorum) == leader and on:write(leader)
+    return kit.elect(quorum) == leader and on:write(leader)
   end,
 }
 
@@ -91,9 +90,9 @@ all.concurrent_changes = {
     ask()
     ask()
     sleep(E / 2)
-    stage.kill { on.leader }
+    kit.kill { on.leader }
     at("role:leader", { nth = 1 }, function() if not on.is_over then ask() end end)
-    local new = stage.elect(on.followers)
+    local new = kit.elect(on.followers)
     sleep(E)
     return new
   end,
@@ -107,7 +106,7 @@ all.learner_in_minority = {
     -- An earlier sequence may have failed to remove a learner that never started.
     if not learner and #(on:patient_client(on.leader):members() or {}) ~= #on.followers + 1 then return false end
     learner = learner or administration.add(c, { learner = true })
-    if stage.await(E, function() return learner.role == "learner" end) then
+    if kit.await(E, function() return learner.role == "learner" end) then
       local client = c:client { endpoints = learner, timeout = E / 4 }
       api.refuses("a write on a learner", client:put("learner", unique_value()))
       api.refuses("a transfer to a learner", c:move_leader(learner))
@@ -134,7 +133,7 @@ all.disruptive_follower = {
     c:heal()
     c:reset(m, on.leader)
     sleep(E)
-    expect(setup.leads(on.leader, term), "one follower cannot depose a healthy leader")
+    expect(kit.leads(on.leader, term), "one follower cannot depose a healthy leader")
     return true
   end,
 }

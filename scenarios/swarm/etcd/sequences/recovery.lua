@@ -2,58 +2,19 @@
 
 local administration = require "etcd.administration"
 local api = require "etcd.api"
-local compound = require "faults.compound"
+local kit = require "toolkit"
 local passage = require "paths.passage"
-local setup = require "sequences.setup"
-local stage = require "programs.stage"
+local paths = require "paths.paths"
 
 local PURGE_INTERVAL, SNAPSHOTS_KEPT = 30*s, 5
 
 ---@type table<string, swarm.server_sequence>
 local all = {}
 
----@param swarm swarm.state
----@return boolean
-local function takes_snapshots(swarm) return swarm.world.cluster.snapshot_entries <= 20 end
-
--- A deletion of nothing fills the log, also during a space alarm.
----@param on swarm.stage
-local function pass_snapshot(on)
-  if not takes_snapshots(on.swarm) then return end
-  local cli = on:patient_client(stage.elect(on.c:members { removed = true }) or on.leader)
-  api.batch(cli, on.swarm.world.cluster.snapshot_entries + 5, function() return "delete", "absent" end)
-  sleep(300*ms)
-end
-
----@param on swarm.stage
----@param m faultline.member
----@param point string
----@param nth integer
----@param kills? boolean
----@return fun(within: number): boolean await tells whether the member got there, and disarms the point
-local function arm(on, m, point, nth, kills)
-  local is_armed, has_fired = true, false
-  -- etcd does not sync the folder after a rename, and that known bug would end most runs that can lose one.
-  local method = (on.swarm.world.cluster.ordered_names or random(4) == 1) and "power_off" or "crash"
-  at(point, { member = m, nth = nth }, function()
-    has_fired = true
-    if kills and is_armed and not on.is_over then m[method](m) end
-  end)
-  return function(within)
-    stage.await(within, function() return has_fired end)
-    is_armed = false
-    return has_fired
-  end
-end
-
 ---@param m faultline.member
 ---@return integer
 local function count_snapshots(m)
-  local count = 0
-  for _, name in ipairs(m:list_files "/data/etcd/member/snap" or {}) do
-    if name:find "%.snap$" then count = count + 1 end
-  end
-  return count
+  return #kit.filter(m:list_files "/data/etcd/member/snap" or {}, function(name) return name:find "%.snap$" end)
 end
 
 -- etcd holds on to old files and entries for 30 s. That the entries are gone shows when a follower needs them.
@@ -67,13 +28,23 @@ all.retention = {
     local c, m = on.c, on.followers[1]
     local function fall_behind(kills)
       m:crash()
-      for _ = 1, kills and SNAPSHOTS_KEPT + 1 or 2 do pass_snapshot(on) end
-      local await, has_written = arm(on, m, "receive MsgSnap", 1, kills), on:write(on.leader)
+      for _ = 1, kills and SNAPSHOTS_KEPT + 1 or 2 do
+        paths.fill_log(on, on:patient_client(kit.elect(c:members { removed = true }) or on.leader))
+        sleep(300*ms)
+      end
+
+      local method, has_received = paths.hardest_kill(on), false
+      at("receive MsgSnap", { member = m, nth = 1 }, function()
+        has_received = true
+        if kills then m[method](m) end
+      end)
+      local has_written = on:write(on.leader)
       m:restart()
-      local has_received = await(5*s)
-      compound.revive { m }
+      kit.await(5*s, function() return has_received end)
+      kills = false
+      kit.revive { m }
       c:await_healthy { within = 60*s }
-      return await(0) or has_received, has_written
+      return has_received, has_written
     end
     local sent_at, term = 0, on.leader.term
     at("send MsgSnap", { member = on.leader }, function() sent_at = now() end)
@@ -86,7 +57,7 @@ all.retention = {
     end
     local is_released = now() > sent_at + PURGE_INTERVAL + 1*s
     local has_received, has_written = fall_behind(false)
-    if not (is_released and has_written and setup.leads(on.leader, term)) then return false end
+    if not (is_released and has_written and kit.leads(on.leader, term)) then return false end
     expect(has_received, "a leader releases the entries before its snapshot")
     return has_failed
   end,
@@ -99,7 +70,7 @@ all.retention = {
 ---@return boolean? was_turned_away
 local function reuse_address(on, change)
   local c, replaced, has_mismatch = on.c, on.m, false
-  local outdated = setup.others(on.voters, replaced, on:leader())[1]
+  local outdated = kit.others(on.voters, replaced, on:leader())[1]
   change()
   local substitute = administration.add(c, {})
   sleep(6*s) -- Until then, etcd refuses the next change.
@@ -107,25 +78,21 @@ local function reuse_address(on, change)
   c:isolate(outdated)
   on.absentee = outdated
   on:must("a removal", c, "remove_member", replaced)
-  if replaced.alive then replaced:crash() end
-  replaced:wipe()
+  kit.wipe { replaced }
   replaced:on("ID mismatch", function() has_mismatch = true end)
 
   -- etcd refuses a new member once it has noticed that a voter is away.
   local is_added = c:add_member { on = replaced, within = 60*s }
-  c:partition({ outdated }, setup.others(c:members { removed = true }, outdated, replaced))
+  c:partition({ outdated }, kit.others(c:members { removed = true }, outdated, replaced))
   c:reset(outdated)
-  stage.await(is_added and 10*s or 0, function() return has_mismatch end)
+  kit.await(is_added and 10*s or 0, function() return has_mismatch end)
 
   c:heal()
   on.absentee, on.is_new_member = nil, true
   on:forget_clients { replaced }
-  if not is_added then on.m, on.voters = substitute, { substitute, table.unpack(setup.others(on.voters, replaced)) } end
+  if not is_added then on.m, on.voters = substitute, { substitute, table.unpack(kit.others(on.voters, replaced)) } end
   if is_added then
-    while not replaced.alive do -- It exits if the member that it asks has not applied its addition.
-      replaced:restart()
-      sleep(2*s)
-    end
+    administration.keep_starting(replaced)
     on:must("a removal", c, "remove_member", substitute)
   end
   return has_mismatch

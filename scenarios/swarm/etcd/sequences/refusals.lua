@@ -1,7 +1,7 @@
 -- Requests that etcd must refuse, and their valid neighbours. The checkers see to it that a refusal has no effect.
 
 local api = require "etcd.api"
-local padded_value = require "programs.padded_value"
+local kit = require "toolkit"
 local tour = require "etcd.tour"
 
 local refuses, accepts, base64 = api.refuses, api.accepts, api.base64
@@ -113,7 +113,7 @@ all.over_quota = {
   state = "a write exceeded the quota", voters = 1,
   applies = function(swarm) return swarm.world.cluster.quota and not api.is_overridden(swarm.c, "quota-backend") end,
   run = function(on)
-    local cli, put = on:patient_client(on.leader), { "put", "large", padded_value(on.swarm.world.cluster.quota) }
+    local cli, put = on:patient_client(on.leader), { "put", "large", kit.padded_value(on.swarm.world.cluster.quota) }
     local requests = { put, { "txn", { success = { put } } }, { "txn", { compare = NEVER, failure = { put } } } }
     for _, request in ipairs(requests) do
       local result, err = cli:async(table.unpack(request)):await()

@@ -60,7 +60,7 @@ set -- replay swarm/drivers.lua --seed 1 -v --param sequence=paused_leader --par
 on 'stream floods' 0 "slows the members' links" "$@"
 on stream 0 '^held' "$@"
 lacks "slows the members' links"
-cp -R "$root/scenarios/swarm/programs" "$root/scenarios/swarm/sequences" .
+cp -R "$root/scenarios/swarm/programs" "$root/scenarios/swarm/toolkit.lua" .
 script 'require "programs.livelock" (c, function() sleep(5*E) c:turn { a, pivot } c:turn { b, pivot } end)' 'network = { latency = 0.1*ms },'
 on 'stream floods' 0 "slows the members' links" replay case.lua --seed 1 -v
 on 'stream floods next_not_lowered' 1 '^progress: .* serves no write' replay case.lua --seed 1 -v
