@@ -291,7 +291,9 @@ local function run_after_boot(c)
   }, requested)
   world.cluster.members, world.cluster.election, world.fault_scale = #c, E, E
   local swarm = faults.begin(c, world)
-  swarm.may_vary = not (is_short or has_activity or is_tuned)
+  -- Dimensions cost time, and their load can repair a member, so most long seeds stay plain.
+  local is_long_draw = not (is_short or has_activity or is_tuned)
+  swarm.may_vary = is_long_draw and choose_evenly("dimensions", { true, false, false, false })
   compaction_requests.accompany(not are_pinned, function() return c:members() end)
   if cases.run(swarm, CASES, may_hand_over) then
     swarm.is_over = true
