@@ -167,11 +167,11 @@ all.forwarded_requests = { voters = 3, is_whole = true, is_quiet = true, run = f
   c:heal() -- A lookup that is lost in silence waits for its timeout, as in etcd. One that is refused does not.
   ask("ttl", function() lease:ttl() end)
   c:await_leader { within = 30 * E + 10*s }
-  -- After 5 s + 2E the client's own retry would hide the bug. As in etcd, a lookup looks for a leader once in each E.
-  local is_soon = now() - asked < math.min(3*s, 4.5*s - E)
+  local is_soon = now() - asked < 3*s -- After 5 s + 2E the client's own retry would hide the bug.
   eventually(function() return left == 0 end, { within = 30*s + 30 * E })
   for what, time in pairs(waited) do
-    expect(time < 5*s or not is_soon or not m.alive, "the new leader responds promptly to " .. what)
+    local limit = what == "ttl" and 5*s + E or 5*s -- A lookup without a leader looks for one once in each E.
+    expect(time < limit or not is_soon or not m.alive, "the new leader responds promptly to " .. what)
   end
 end }
 
