@@ -75,6 +75,17 @@ driver() {
     has '^faults injected: .*disk_stall'
     has '^faults injected: .*late'
     is 'dimensions that took effect' 3 "$(count '1 run: .*transition')"
+
+    set -- fuzz --server driver.lua --server-args stream --seeds 1 --jobs 1 -v --param rounds=1 --param size=2 --param members=3
+    test_case "a recovery takes all five"
+    gives 0 '1 held' "$@" --param "recovery=return of a leader" --param overlap=true --param second_fault=down \
+        --param errors=true --param repetition=twice
+    is 'dimensions that took effect' 5 "$(count '1 run: .*\(transition\|a sync failed\)')"
+
+    test_case "turns take those that leave them their quorums"
+    gives 0 '1 held' "$@" --param turns=true --param overlap=true --param second_fault=stall --param repetition=restart
+    is 'dimensions that took effect' 4 "$(count '1 run: .*transition')"
+    gives 3 'second_fault=down was skipped in every run' "$@" --param turns=true --param second_fault=down
 }
 
 "$3"

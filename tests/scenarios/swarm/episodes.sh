@@ -38,6 +38,15 @@ test_case "an endless backup does not hold up a campaign"
 cp "$here/endless_backup.lua" "$root/scenarios/servers/etcd/common.lua" .
 on_etcd 0 'the backup \(is complete\|has failed: unavailable\)' replay endless_backup.lua --seed 1 -v
 
+test_case "an episode that kills takes the dimensions"
+fuzz 0 '1 run: a sync failed' --seeds 1 --param members=1 --param operation=write --param interruption=kill --param episodes=3 \
+    --param ordered_names=true --param errors=true --param repetition=twice --param size=2 -v
+is 'other dimensions that took effect' 2 "$(grep -c '1 run: .*transition' out)"
+
+test_case "an injected compaction is a fault"
+write_case 'c:await_healthy() expect(c:client():put("k", "v")) c:inject("compact", { on = c:leader() }) sleep(1*s)'
+on_etcd 0 '^faults injected: 1 compact' fuzz case.lua --seeds 1
+
 # This copy fails in a hold of its third episode, whichever episodes precede it.
 cp -RL "$root/scenarios/swarm" .
 sed -i 's/^    m:release(step.site.name)$/    expect(not title:find "^episode 3:", "planted")\n&/' \

@@ -81,6 +81,11 @@ test_case "the pass then precedes the other scenarios"
 gives 1 '(45 runs)' "$@" --seeds 100 --param failing=5
 gives 1 '(45 runs)' "$@" --seeds 901..1000 --param failing=905
 gives 1 '(13 runs)' "$@" --seeds 100 --param failing=5 --param tag=none
+test_case "a range that lacks the pass gets as many of its seeds, and runs those first"
+gives 0 '(12 runs)' "$@" --seeds 777..780 --db added.db
+is 'added seeds' '801 802 803 804' "$(sqlite3 added.db "SELECT group_concat(seed, ' ') FROM (SELECT seed FROM run WHERE seed > 780 ORDER BY 1)")"
+gives 1 '(9 runs)' "$@" --seeds 777..780 --param failing=777
+gives 0 '(2 runs)' "$@" --seed 777
 test_case "shards run each seed once"
 for shard in 1 2 3; do gives 0 ' held' "$@" --seeds 90 --shard $shard/3 --db $shard.db; done
 capture "$PWD/out" "$faultline" merge 1.db 2.db 3.db -o all.db

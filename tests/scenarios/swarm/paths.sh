@@ -7,7 +7,7 @@ set -eu
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/../../servers/server/common.sh"
 cp -RL "$root/scenarios/swarm" .
-cp "$here/paths.lua" swarm/cases.lua
+cp "$here/paths.lua" swarm/own.lua
 
 # fuzz STATUS PATTERN ARGUMENT…
 fuzz() {
@@ -36,7 +36,7 @@ sed -i 's/^  return "again" \.\. token_count$/  return "cluster"/' swarm/etcd/se
 fuzz 1 'seed 9' --seeds 9..9
 cp "$root/scenarios/swarm/etcd/sequences/bootstrap.lua" swarm/etcd/sequences
 
-set -- run swarm/cases.lua --filter
+set -- run swarm/own.lua --filter
 test_case "Raft's configuration is compared with the list, learners included"
 on_etcd 0 '1 held' "$@" 'a learner joins'
 on_etcd 1 'uses voters ([0-9a-f]*) and learners ([0-9a-f]\{8,\}), but m1 lists voters ([0-9a-f]* [0-9a-f]*) and learners ()' \

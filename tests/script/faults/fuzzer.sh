@@ -60,6 +60,13 @@ rows() {
         is "cases from seed $first" 4 "$(grep -c ' 1 run: the case' out)"
     done
 
+    test_case "a step's repair comes later"
+    mute='mute = function(run) local began = now() return function() run.has_repaired = now() > began end end'
+    fuzzes 1 'never repaired' "$setup, steps = { $mute }, invariants = { ['never repaired'] = function(run) return not run.has_repaired end }" --seed 1
+
+    test_case "a compaction is a fault, if the run has asked for one"
+    fuzzes 0 '^faults injected: [0-9]* compact' "$setup, steps = { $put }" --seeds 2 --faults compact
+
     test_case "a step that the target cannot run is not tried"
     fuzzes 0 'not tried: .*step never' "$setup, steps = { $put, never = { needs = 'processes', act = error } }" --seeds 2
 
