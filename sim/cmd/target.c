@@ -377,14 +377,14 @@ static bool configure_core(struct cmd_plan *plan, const char *command)
         }
         return false;
     }
-    if (config.hazard[0] != '\0' && !plan->options.cluster[0]) { /* --cluster diagnoses it. */
+    if (config.refusal[0] != '\0' && !plan->options.cluster[0]) { /* --cluster diagnoses it. */
+        fprintf(stderr, "faultline %s: %s\n", command, config.refusal);
+        return false;
+    }
+    if (config.hazard[0] != '\0' && !plan->options.cluster[0]) { /* Likewise. */
         fprintf(stderr,
                 "faultline %s: %s. A core cannot model that; remove the setting, or add --server etcd\n",
                 command, config.hazard);
-        return false;
-    }
-    if (config.refusal[0] != '\0' && !plan->options.cluster[0]) { /* Likewise. */
-        fprintf(stderr, "faultline %s: %s\n", command, config.refusal);
         return false;
     }
     if (config.unknown[0] != '\0') {

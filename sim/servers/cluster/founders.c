@@ -230,7 +230,7 @@ static const char *read_founder(const struct etcd_file *file, struct etcd_founde
         read_urls(etcd_file_find(file, "initial-advertise-peer-urls"), DEFAULT_URL, &out->advertised) !=
             PLAIN ||
         (has_list && read_urls(etcd_file_find(file, "initial-cluster"), DEFAULT_URL, &out->list) != PLAIN)) {
-        return "has an unset variable, a template or an unusual URL";
+        return "has a template or an unusual URL";
     }
     if (out->advertised.line == 0 && cluster_host_is_wildcard(out->listeners.items[0].host)) {
         return "advertises its machine's default address";
@@ -326,6 +326,25 @@ static bool has_formed(const struct etcd_founders *founders)
            (founders->founding == CLUSTER_FOUNDED_ALONE && founders->count <= 1);
 }
 
+/* The host's environment may set a variable that a script does not, so that is no mistake. It may be a typo, however, so
+ * the note names it. */
+static void describe_obstacle(struct etcd_founders *founders, const struct etcd_file *file, const char *name,
+                              const char *obstacle)
+{
+    static const char *const for_bootstrap[] = {"name", "initial-cluster", "*-peer-urls", NULL};
+    for (uint32_t i = 0; file->has_late_variable && i < file->count; i++) {
+        const struct etcd_setting *setting = &file->settings[i];
+        const char *variable = strstr(setting->value, "${");
+        if (variable && etcd_name_matches(setting->name, for_bootstrap)) {
+            struct sim_text text = sim_text_in(founders->unchecked, sizeof founders->unchecked);
+            sim_text_add(&text, "%.200s:%u has %.*s}, which gets no value from the file itself", name,
+                         setting->line, (int)strcspn(variable, "}"), variable);
+            return;
+        }
+    }
+    (void)snprintf(founders->unchecked, sizeof founders->unchecked, "%.200s %s", name, obstacle);
+}
+
 void cluster_founders_add(struct etcd_founders *founders, struct etcd_file *file, const char *name,
                           const struct server_binary *binary, json_t *evidence)
 {
@@ -354,7 +373,7 @@ void cluster_founders_add(struct etcd_founders *founders, struct etcd_file *file
         cluster_evidence_add_problem(evidence, !has_formed(founders), founder->refusal,
                                      CLUSTER_TOPIC_SETTING);
     } else {
-        (void)snprintf(founders->unchecked, sizeof founders->unchecked, "%.200s %s", name, obstacle);
+        describe_obstacle(founders, file, name, obstacle);
     }
     free(scratch);
 }

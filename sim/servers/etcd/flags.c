@@ -2,7 +2,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/etcd/etcd.h"
 
-#include "sim/base/affixes.h"
 #include "sim/base/duration.h"
 #include "sim/servers/etcd/config/config.h"
 #include "sim/servers/etcd/config/file.h"
@@ -286,53 +285,6 @@ static json_t *read_value(const struct option *option, const char *text)
         }
     }
     return is_in_range(option, value) ? to_json(option, (uint64_t)value) : NULL;
-}
-
-static bool is_go_duration(const char *text)
-{
-    text += text[0] == '+' || text[0] == '-';
-    return strcmp(text, "0") == 0 || sim_duration_parse(text, SIM_DURATION_GO, &(uint64_t){0});
-}
-
-static const char *expected_of_type(enum flag_type type, const struct etcd_setting *setting)
-{
-    static const char *const booleans[] = {"[01tTfF]", "[tT]rue", "TRUE", "[fF]alse", "FALSE", NULL};
-    /* YAML has other spellings, such as a number of nanoseconds. k3s turns its arguments into YAML. */
-    bool is_yaml = setting->is_key || setting->is_optional;
-    if (type == FLAG_BOOL || type == FLAG_NEGATED) {
-        bool is_good =
-            is_yaml || (etcd_name_matches(setting->value, booleans) && !setting->has_separate_value);
-        return is_good ? NULL : "=true or =false";
-    }
-    if (type == FLAG_DURATION) {
-        return is_yaml || is_go_duration(setting->value) ? NULL : "a duration in h, m, s or ms";
-    }
-
-    char *end = NULL;
-    bool is_positive = strtoll(setting->value, &end, 0) > 0;
-    return *end == '\0' && (type != FLAG_MS || is_positive) ? NULL : "a whole number";
-}
-
-const char *etcd_expected_value(const struct etcd_setting *setting)
-{
-    static const char *const modes[] = {"periodic", "revision", NULL};
-    const char *plain = sim_after_prefix(setting->name, "experimental-");
-    const char *flag = plain ? plain : setting->name;
-    if (strcmp(flag, "auto-compaction-mode") == 0) {
-        return etcd_name_matches(setting->value, modes) ? NULL : "periodic or revision";
-    }
-    if (strcmp(flag, "auto-compaction-retention") == 0) {
-        bool is_number = setting->value[strspn(setting->value, "0123456789")] == '\0';
-        return is_number || is_go_duration(setting->value) ? NULL
-                                                           : "a whole number, or a duration in h, m or s";
-    }
-
-    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
-        if (strcmp(options[i].flag, flag) == 0) {
-            return expected_of_type(options[i].type, setting);
-        }
-    }
-    return NULL;
 }
 
 bool etcd_option_from_flag(const struct server_binary *binary, const char *flag, const char *text,

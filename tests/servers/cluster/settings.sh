@@ -59,7 +59,7 @@ gives 0 '1 member' run --cluster alone.sh --seeds 1 --filter 'no fault'
 
 test_case "the core takes each modelled setting"
 echo 'scenario "serves" { seeds = 1, run = function(c) expect(c:client():put("k", "v")) end }' >serves.lua
-sed -n 's/^MODELLED("\(.*\)")/\1/p' "$root/sim/servers/etcd/config/settings.def" | while read -r name; do
+sed -n 's/^MODELLED("\(.*\)".*/\1/p' "$root/sim/servers/etcd/config/settings.def" | while read -r name; do
     case $name in
     heartbeat-interval) values=50 ;;
     max-learners) values=2 ;;
@@ -112,6 +112,23 @@ for flag in auto-compaction-retention=1d auto-compaction-mode=daily pre-vote=yes
     printf '[Service]\nExecStart=/usr/bin/etcd \\\n# --%s \\\n  --%s \\\n  --name=a\n' "$flag" "$flag" >value.service
     gives 1 "value.service:4: ${flag%%[ =]*}: etcd takes only" run --cluster value.service --seeds 1 --filter 'follower crashes'
 done
+
+test_case "a value that etcd refuses is named in YAML too"
+for line in 'pre-vote: maybe' 'grpc-keepalive-timeout: 40s' 'snapshot-count: "100"' 'max-wals: -1'; do
+    printf 'name: a\n%s\n' "$line" >value.yml
+    gives 1 "value.yml:2: ${line%%:*}: etcd takes only" run --cluster value.yml --seeds 1 --filter 'no fault'
+done
+for argument in watch-progress-notify-interval=5x pre-vote=yes; do
+    printf 'cluster-init: true\netcd-arg:\n- %s\n' $argument >k3s.yaml
+    gives 2 "k3s.yaml:3: ${argument%=*}: etcd takes only" run serves.lua --server-config k3s.yaml
+done
+printf 'cluster-init: true\netcd-arg:\n- watch-progress-notify-interval=5s\n- pre-vote=True\n' >k3s.yaml
+gives 0 '1 held' run serves.lua --server-config k3s.yaml
+
+test_case "a variable that only the host could set is named"
+# shellcheck disable=SC2016 # The script expands it.
+printf 'HOST_1=10.0.0.1\netcd --name a \\\n  --initial-cluster a=http://$HOST_1:2380,b=http://$HOST_2:2380\n' >unset.sh
+gives 0 'not checked, since unset.sh:3 has ..HOST_2.,' run --cluster unset.sh --seeds 1 --filter 'no fault'
 
 test_case "k3s's cluster-reset is force-new-cluster"
 printf 'cluster-init: true\ncluster-reset: true\n' >k3s.yaml

@@ -85,7 +85,7 @@ bool etcd_config_check_flags(struct etcd_file *file, bool has_binary)
                                   setting->name);
         }
         bool is_template = strpbrk(setting->value, "$%{<#`") != NULL;
-        if (etcd_config_is_simulated(setting) && !is_template && etcd_expected_value(setting)) {
+        if (!is_template && etcd_expected_value(setting)) {
             return etcd_file_fail(file, setting->line, "%s: etcd takes only %s", setting->name,
                                   etcd_expected_value(setting));
         }

@@ -41,8 +41,6 @@ bool etcd_option_from_flag(const struct server_binary *binary, const char *flag,
                            json_t *values);
 /* Adds the flag as the command's version of etcd spells it. Returns false if that has none. */
 bool etcd_add_spelled_flag(struct server_command *command, const char *flag, const char *text);
-/* If a core models the setting, and etcd refuses its value: what etcd takes instead. Otherwise NULL. */
-const char *etcd_expected_value(const struct etcd_setting *setting);
 /* Steps through the flags of those values from which `cluster` differs. Start with `*slot` 0; returns NULL at the end. */
 const char *etcd_next_changed_flag(const struct sim_cluster_options *cluster, const json_t *values,
                                    size_t *slot);

@@ -6,8 +6,11 @@
 #include "sim/base/text.h"
 
 #include <fnmatch.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <strings.h>
 
 /* As Go reads a Boolean. */
 static bool is_on(const char *value)
@@ -29,17 +32,21 @@ static bool exceeds_peer_timeout(const char *value)
     return sim_duration_parse(value, SIM_DURATION_GO, &timeout_ns) && timeout_ns > UINT64_C(5000000000);
 }
 
+enum type { TEXT, SWITCH, SIGNED, UNSIGNED, MILLISECONDS, DURATION, MODE, RETENTION };
+
 static const struct row {
     const char *pattern;
+    enum type type;
     enum etcd_meaning meaning;
     bool (*is_hazardous)(const char *value);
     const char *effect;
 } rows[] = {
-#define REPLACED(name) {name, ETCD_REPLACED, NULL, NULL},
-#define FOR_TLS(name) {name, ETCD_FOR_TLS, NULL, NULL}, {"peer-" name, ETCD_FOR_TLS, NULL, NULL},
-#define MODELLED(name) {name, ETCD_MODELLED, NULL, NULL},
-#define HARMLESS(name, reason) {name, ETCD_HARMLESS, NULL, NULL},
-#define HAZARD(name, is_hazardous, effect) {name, ETCD_HAZARD, is_hazardous, effect},
+#define REPLACED(name, type) {name, type, ETCD_REPLACED, NULL, NULL},
+#define FOR_TLS(name, type)                                                                                  \
+    {name, type, ETCD_FOR_TLS, NULL, NULL}, {"peer-" name, type, ETCD_FOR_TLS, NULL, NULL},
+#define MODELLED(name, type) {name, type, ETCD_MODELLED, NULL, NULL},
+#define HARMLESS(name, type, reason) {name, type, ETCD_HARMLESS, NULL, NULL},
+#define HAZARD(name, type, is_hazardous, effect) {name, type, ETCD_HAZARD, is_hazardous, effect},
 #include "sim/servers/etcd/config/settings.def"
 };
 
@@ -59,6 +66,104 @@ enum etcd_meaning etcd_meaning_of(const char *name)
 {
     return row_of(name)->meaning;
 }
+
+/* --- values --- */
+
+static bool is_go_duration(const char *text)
+{
+    text += text[0] == '+' || text[0] == '-';
+    return strcmp(text, "0") == 0 || sim_duration_parse(text, SIM_DURATION_GO, &(uint64_t){0});
+}
+
+/* Go's decoder takes no string of YAML for a number or a Boolean, whatever it spells. */
+static bool is_yaml_string(const struct etcd_setting *setting)
+{
+    return setting->is_key && (setting->is_text || setting->is_list);
+}
+
+static bool is_whole_number(const struct etcd_setting *setting, long long least)
+{
+    char *end = NULL;
+    long long number = strtoll(setting->value, &end, 0);
+    return *end == '\0' && number >= least && !is_yaml_string(setting);
+}
+
+/* k3s turns its optional arguments into YAML, and takes these two words in any case. */
+static bool is_switch(const struct etcd_setting *setting)
+{
+    static const char *const of_go[] = {"[01tTfF]", "[tT]rue", "TRUE", "[fF]alse", "FALSE", NULL};
+    if (setting->is_key || setting->is_optional) {
+        bool is_word = strcasecmp(setting->value, "true") == 0 || strcasecmp(setting->value, "false") == 0;
+        return is_word && !is_yaml_string(setting);
+    }
+    return etcd_name_matches(setting->value, of_go) && !setting->has_separate_value;
+}
+
+/* YAML has durations only as numbers of nanoseconds (etcd's issue 20342), to which document.c has added the unit. k3s
+ * converts a duration with a unit. */
+static bool is_duration(const struct etcd_setting *setting)
+{
+    bool is_yaml = setting->is_key || setting->is_optional;
+    bool has_unit = is_go_duration(setting->value) && !is_yaml_string(setting);
+    return has_unit || (is_yaml && is_whole_number(setting, LLONG_MIN));
+}
+
+static bool has_type(const struct etcd_setting *setting, enum type type)
+{
+    static const char *const modes[] = {"periodic", "revision", NULL};
+    switch (type) {
+    case SWITCH:
+        return is_switch(setting);
+    case SIGNED:
+        return is_whole_number(setting, LLONG_MIN);
+    case UNSIGNED:
+        return is_whole_number(setting, 0);
+    case MILLISECONDS:
+        return is_whole_number(setting, 1);
+    case DURATION:
+        return is_duration(setting);
+    case MODE:
+        return etcd_name_matches(setting->value, modes);
+    case RETENTION:
+        return setting->value[strspn(setting->value, "0123456789")] == '\0' || is_go_duration(setting->value);
+    case TEXT:
+        break;
+    }
+    return true;
+}
+
+const char *etcd_expected_value(const struct etcd_setting *setting)
+{
+    static const char *const descriptions[] = {
+        [SWITCH] = "=true or =false",
+        [SIGNED] = "a whole number",
+        [UNSIGNED] = "a whole number from 0",
+        [MILLISECONDS] = "a whole number of milliseconds",
+        [DURATION] = "a duration in h, m, s or ms",
+        [MODE] = "periodic or revision",
+        [RETENTION] = "a whole number, or a duration in h, m or s",
+    };
+    const struct row *row = row_of(setting->name);
+    bool is_outside_its_section = row->meaning == ETCD_FOR_TLS && setting->is_key && !setting->section;
+    bool is_skipped = setting->is_foreign || setting->is_ignored || is_outside_its_section;
+    if (is_skipped || setting->value[0] == '\0' || has_type(setting, row->type)) {
+        return NULL;
+    }
+
+    if (setting->is_key && row->type == SWITCH) {
+        return "true or false, without quotes";
+    }
+    if (setting->is_key && row->type == DURATION) {
+        return "a whole number of nanoseconds in a YAML file, such as 5000000000 for 5 s";
+    }
+    bool takes_number = row->type == SIGNED || row->type == UNSIGNED || row->type == MILLISECONDS;
+    if (takes_number && is_yaml_string(setting)) {
+        return "a whole number, without quotes or a unit";
+    }
+    return descriptions[row->type];
+}
+
+/* --- hazards --- */
 
 const char *etcd_hazard_of(const char *name, const char *value)
 {

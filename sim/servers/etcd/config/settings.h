@@ -8,6 +8,8 @@
 enum etcd_meaning { ETCD_UNKNOWN, ETCD_REPLACED, ETCD_FOR_TLS, ETCD_MODELLED, ETCD_HARMLESS, ETCD_HAZARD };
 
 enum etcd_meaning etcd_meaning_of(const char *name);
+/* What etcd takes in place of the setting's value, if it refuses that; otherwise NULL. */
+const char *etcd_expected_value(const struct etcd_setting *setting);
 /* What the value does to a cluster's safety or availability, as a clause; NULL if nothing. */
 const char *etcd_hazard_of(const char *name, const char *value);
 
