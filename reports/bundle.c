@@ -6,6 +6,7 @@
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "sim/base/affixes.h"
+#include "sim/base/compare.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
 
@@ -117,11 +118,6 @@ static bool copy_file(const char *path, const char *to, const char *name, FILE *
     return is_good;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 /* Sorted by name, so that the bundle is reproducible. */
 static bool put_results(const char *folder, const char *to, bool (*is_ours)(const char *name), FILE *sums)
 {
@@ -139,7 +135,7 @@ static bool put_results(const char *folder, const char *to, bool (*is_ours)(cons
     }
     bool is_good = count > 0;
     if (is_good) {
-        qsort(names, count, sizeof names[0], compare_names);
+        qsort(names, count, sizeof names[0], sim_compare_texts);
     }
     for (size_t i = 0; i < count; i++) {
         char path[REPORT_PATH_MAX];

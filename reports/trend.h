@@ -53,15 +53,6 @@ struct report_trend_row {
 
 enum { REPORT_TREND_MAX = 1000 };
 
-/* Help text of --against. */
-#define REPORT_TREND_HELP                                                                                    \
-    "report regressions since this results file; repeat the option, oldest file first, to draw a trend"
-#define REPORT_TREND_EXPECTED "a results file (at most 1000)"
-/* And of --max-regression. */
-#define REPORT_LIMIT_HELP                                                                                    \
-    "fail if a metric is significantly worse than in the last --against file, by more than this"
-#define REPORT_LIMIT_EXPECTED "a percentage of 0 or more, such as 20"
-
 /* Earlier results files, the oldest first. */
 struct report_trend_paths {
     const char *paths[REPORT_TREND_MAX];

@@ -8,6 +8,7 @@
 #include "reports/db/db_state.h"
 #include "reports/origin.h"
 #include "reports/report.h"
+#include "sim/base/compare.h"
 #include "sim/base/read_file.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/memory.h"
@@ -422,13 +423,6 @@ struct report_db *report_db_grow(const char *path, const struct campaign_plan *p
     return db;
 }
 
-static int compare_tasks(const void *a, const void *b)
-{
-    uint64_t left = *(const uint64_t *)a;
-    uint64_t right = *(const uint64_t *)b;
-    return (left > right) - (left < right);
-}
-
 uint64_t *report_db_known(struct report_db *db, const struct campaign_plan *plan, size_t *count)
 {
     uint64_t *tasks = NULL;
@@ -447,7 +441,7 @@ uint64_t *report_db_known(struct report_db *db, const struct campaign_plan *plan
         (void)sqlite3_finalize(row);
     }
     if (*count > 0) {
-        qsort(tasks, *count, sizeof tasks[0], compare_tasks);
+        qsort(tasks, *count, sizeof tasks[0], sim_compare_u64);
     }
     return tasks;
 }

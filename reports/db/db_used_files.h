@@ -12,7 +12,6 @@
 #define REPORT_FILE_LINK "link"   /* The path by which an own file was opened, through a link to a folder. */
 #define REPORT_FILE_PATCH "patch" /* The changes to Faultline's source. */
 #define REPORT_FILE_CHANGED "changed" /* A file of that source which the patch changes. */
-#define REPORT_FILE_CORE "core" /* A file of the built-in core, in a build that does not know its changes. */
 
 /* Facts in the table `about`. */
 #define REPORT_FACT_UNWATCHED "unwatched" /* Files may be missing from the table. */

@@ -8,6 +8,7 @@
 #include "sim/campaign/names.h"
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/ring.h"
 #include "sim/world/trace/details.h"
 #include "sim/world/trace/event_text.h"
 
@@ -39,12 +40,6 @@ struct report_sequence {
     struct row transfers[ROWS]; /* A ring of their own, so that heartbeats displace no fault or call. */
     uint64_t transfer_count;
 };
-
-static bool is_of_links(enum sim_event_kind kind)
-{
-    return kind == SIM_EVENT_CUT || kind == SIM_EVENT_HEAL || kind == SIM_EVENT_LINK ||
-           kind == SIM_EVENT_HOLD || kind == SIM_EVENT_RELEASE;
-}
 
 static bool is_shown(const struct report_sequence *sequence, const struct sim_event *event)
 {
@@ -84,7 +79,7 @@ static void describe(const struct report_sequence *sequence, const struct sim_ev
         row->arrow = "-x";
         row->to = (uint32_t)event->fields[0];
         (void)snprintf(row->text, TEXT_MAX, "lost");
-    } else if (is_of_links(event->kind) && event->fields[0] > 0) {
+    } else if (campaign_is_of_links(event->kind) && event->fields[0] > 0) {
         row->arrow = event->kind == SIM_EVENT_CUT ? "--x" : "-->>";
         row->from = (uint32_t)event->fields[0];
         row->to = (uint32_t)event->fields[1];
@@ -132,7 +127,8 @@ static void take(void *context, const struct sim_event *event)
         return;
     }
     struct row *last = sequence->count > 0 ? &sequence->rows[(sequence->count - 1) % ROWS] : NULL;
-    if (last && is_of_links(event->kind) && last->kind == event->kind && last->time_ns == event->time_ns) {
+    if (last && campaign_is_of_links(event->kind) && last->kind == event->kind &&
+        last->time_ns == event->time_ns) {
         last->more++;
         return;
     }

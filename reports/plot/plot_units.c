@@ -3,22 +3,13 @@
 
 #include "reports/plot/omissions.h"
 #include "sim/base/affixes.h"
+#include "sim/base/compare.h"
 #include "sim/campaign/units.h"
 
 #include <math.h>
 #include <string.h>
 
 enum dimension { DIMENSION_OTHER, DIMENSION_TIME, DIMENSION_SIZE, DIMENSION_BANDWIDTH };
-
-static bool is_listed(const char *unit, const char *const *units)
-{
-    for (; *units; units++) {
-        if (strcmp(unit, *units) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
 
 static const char *const time_units[] = {"ns",  "us",      "µs",  "μs",   "ms", "s",
                                          "sec", "seconds", "min", "hour", NULL};
@@ -27,13 +18,13 @@ static const char *const size_units[] = {"B", "bytes", "KiB", "MiB", "GiB", NULL
 static enum dimension dimension_of(const char *unit)
 {
     static const char *const bandwidths[] = {"B/s", "bytes/s", "KiB/s", "MiB/s", "GiB/s", NULL};
-    if (is_listed(unit, time_units)) {
+    if (sim_is_listed(unit, time_units)) {
         return DIMENSION_TIME;
     }
-    if (is_listed(unit, bandwidths)) {
+    if (sim_is_listed(unit, bandwidths)) {
         return DIMENSION_BANDWIDTH;
     }
-    return is_listed(unit, size_units) ? DIMENSION_SIZE : DIMENSION_OTHER;
+    return sim_is_listed(unit, size_units) ? DIMENSION_SIZE : DIMENSION_OTHER;
 }
 
 static const char *metric_of(const char *shown)
@@ -92,7 +83,7 @@ static bool exceeds_decimal_prefix(const struct report_experiment *experiment, c
     }
 
     double factor = pow(1000, (double)(strchr(prefixes, axis->unit[0]) - prefixes + 1));
-    return is_listed(axis->unit + 1, bases) && largest_value(experiment, axis) >= factor;
+    return sim_is_listed(axis->unit + 1, bases) && largest_value(experiment, axis) >= factor;
 }
 
 bool report_axis_label_states(const struct report_axis *axis, const char *unit)

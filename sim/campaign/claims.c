@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/claims.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/console.h"
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/memory.h"
@@ -53,12 +54,7 @@ static int compare(const char *a, const char *b)
 
 bool campaign_claim_is_carried(const struct script_scenario *scenario, const char *claim)
 {
-    for (const char *const *at = scenario->claims; at && *at; at++) {
-        if (strcmp(*at, claim) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return sim_is_listed(claim, scenario->claims);
 }
 
 bool campaign_claim_is_measured(const struct script_scenario *scenario, const char *claim, const char *metric)

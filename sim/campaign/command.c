@@ -262,8 +262,6 @@ char *campaign_command_for_file(const struct campaign_command *command)
     return campaign_text_close(&stream);
 }
 
-/* The functions of print.h, which were released before commands were values. */
-
 void campaign_print_core(FILE *out, const struct campaign_plan_options *plan)
 {
     struct campaign_command command = {0};

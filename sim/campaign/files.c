@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/files.h"
 
+#include "sim/base/compare.h"
 #include "sim/campaign/memory.h"
 
 #include <dirent.h>
@@ -34,11 +35,6 @@ static void add(struct campaign_files *files, const char *path, bool is_named)
     files->count++;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 /* The names in a folder but those with a leading dot, sorted by bytes. */
 static char **names_in(const char *folder, size_t *count, int *error)
 {
@@ -57,7 +53,7 @@ static char **names_in(const char *folder, size_t *count, int *error)
         (void)closedir(handle);
     }
     if (*count > 0) {
-        qsort(names, *count, sizeof names[0], compare_names); /* Names in one folder differ. */
+        qsort(names, *count, sizeof names[0], sim_compare_texts); /* Names in one folder differ. */
     }
     return names;
 }

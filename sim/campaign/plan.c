@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/plan.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/exhaust/listing.h"
 #include "sim/campaign/files.h"
@@ -21,12 +22,7 @@
 
 bool campaign_scenario_has_tag(const struct script_scenario *scenario, const char *tag)
 {
-    for (const char *const *at = scenario->tags; at && *at; at++) {
-        if (strcmp(*at, tag) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return sim_is_listed(tag, scenario->tags);
 }
 
 static bool is_kind_meant(const struct script_scenario *scenario, enum campaign_plan_kind kind)

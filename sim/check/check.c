@@ -278,9 +278,6 @@ static uint64_t consequences_if_known(struct check *check)
     if (check->continuation) {
         return check->continuation->identify(check->continuation->context, finding, accepts_catalogue(check));
     }
-    if (check->identify && accepts_catalogue(check)) {
-        return check->identify(check->identify_context, finding);
-    }
     return UINT64_MAX;
 }
 

@@ -226,8 +226,6 @@ struct check {
     struct check_finding *finding;       /* The record of `violation`, */
     struct check_finding *known_finding; /* and that of `known`. */
     const struct check_continuation *continuation; /* May be NULL. */
-    uint64_t (*identify)(void *context, struct check_finding *finding); /* As in 0.6.0, without a continuation. */
-    void *identify_context;
     void (*find_cause)(void *context); /* See check_set_cause_finder. */
     void *cause_context;
     uint64_t enforced_rules; /* A bit for each enum check_shown_rule. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _XOPEN_SOURCE 700
+#include "sim/base/compare.h"
 #include "sim/base/nearest.h"
 #include "sim/cmd/bench/activity.h"
 #include "sim/cmd/bench/checkers.h"
@@ -286,13 +287,6 @@ static bool run_recovery(const struct printer *printer)
     return is_back;
 }
 
-static int compare_times(const void *a, const void *b)
-{
-    uint64_t left = *(const uint64_t *)a;
-    uint64_t right = *(const uint64_t *)b;
-    return (left > right) - (left < right);
-}
-
 /* From fork to exit of this program with nothing to do, the median of many. */
 static bool run_startup(const struct printer *printer)
 {
@@ -312,7 +306,7 @@ static bool run_startup(const struct printer *printer)
         }
         times_ns[i] = campaign_real_ns() - began_ns;
     }
-    qsort(times_ns, STARTS, sizeof times_ns[0], compare_times);
+    qsort(times_ns, STARTS, sizeof times_ns[0], sim_compare_u64);
     print_figure(printer, "startup", (double)times_ns[STARTS / 2] / 1e6, "ms", 0, false);
     return true;
 }

@@ -2,6 +2,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/cmd/bench_compare.h"
 
+#include "sim/base/compare.h"
 #include "sim/cmd/cmd.h"
 
 #include <stdio.h>
@@ -77,13 +78,6 @@ static bool measure(const char *program, const char *bench, struct figures *figu
     return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
-static int compare(const void *a, const void *b)
-{
-    double left = *(const double *)a;
-    double right = *(const double *)b;
-    return (left > right) - (left < right);
-}
-
 /* Higher is better for a rate; lower is better for time and memory. */
 static bool is_pace(const char *unit)
 {
@@ -99,8 +93,8 @@ static void print(const struct cmd_against *against, struct figure *figure)
         double ratio = figure->values[OURS][i] / figure->values[THEIRS][i];
         better[i] = is_pace(figure->unit) ? ratio : 1 / ratio;
     }
-    qsort(better, count, sizeof better[0], compare);
-    qsort(figure->values[OURS], figure->counts[OURS], sizeof(double), compare);
+    qsort(better, count, sizeof better[0], sim_compare_doubles);
+    qsort(figure->values[OURS], figure->counts[OURS], sizeof(double), sim_compare_doubles);
     double value = figure->values[OURS][figure->counts[OURS] / 2];
     if (against->is_json) {
         printf(

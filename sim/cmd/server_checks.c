@@ -57,20 +57,10 @@ static void on_log(void *context, const char *machine, const char *line)
     }
 }
 
-static bool is_in_list(const struct server_arguments *list, const char *text)
-{
-    for (uint32_t i = 0; i < list->count; i++) {
-        if (strcmp(list->items[i], text) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void on_unsupported(void *context, const char *request)
 {
     struct server_arguments *seen = &((struct suite *)context)->unsupported;
-    if (!is_in_list(seen, request)) {
+    if (!server_arguments_has(seen, request)) {
         server_arguments_add(seen, "%s", request);
     }
 }
@@ -82,7 +72,7 @@ static void on_reply(void *context, enum server_reply_event event, const char *i
         suite->has_unread_reply = true;
     } else if (event == SERVER_REPLY_MATCHED) {
         server_arguments_add(&suite->matched, "%s", id);
-    } else if (!is_in_list(&suite->warnings, id)) {
+    } else if (!server_arguments_has(&suite->warnings, id)) {
         server_arguments_add(&suite->warnings, "%s", id);
         server_arguments_add(&suite->warnings, "%s", text);
     }
@@ -237,7 +227,7 @@ static int run_checks(struct suite *suite)
 static void print_summary(const struct suite *suite)
 {
     for (uint32_t i = 0; i < suite->warnings.count; i += 2) {
-        if (!is_in_list(&suite->matched, suite->warnings.items[i])) {
+        if (!server_arguments_has(&suite->matched, suite->warnings.items[i])) {
             printf("warning: %s\n", suite->warnings.items[i + 1]);
         }
     }

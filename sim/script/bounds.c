@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bounds.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
 
@@ -55,17 +56,10 @@ bool script_bound_binds(const struct script_scenario *scenario, const struct scr
     return script_bound_fits_one_run(row) && (is_extreme || !is_estimate);
 }
 
-static int compare_values(const void *a, const void *b)
-{
-    double left = *(const double *)a;
-    double right = *(const double *)b;
-    return (left > right) - (left < right);
-}
-
 /* Quantiles are by nearest rank, as in a campaign. */
 static double ranked(const struct script_expect *row, double *values, size_t count)
 {
-    qsort(values, count, sizeof values[0], compare_values);
+    qsort(values, count, sizeof values[0], sim_compare_doubles);
     double share = is_stat(row, "max") ? 1 : script_quantile_share(row->stat);
     double rank = ceil(share * (double)count - 1e-9);
     return values[rank >= 1 ? (size_t)rank - 1 : 0];

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/define.h"
 
+#include "sim/base/compare.h"
 #include "sim/script/reference.h"
 #include "sim/script/script.h"
 
@@ -18,16 +19,6 @@ static void class_of(const char *of, char out[NAME_MAX_BYTES])
     const char *word = strchr(of, ' ');
     size_t size = word ? strcspn(word + 1, " ") : 0;
     (void)snprintf(out, NAME_MAX_BYTES, "faultline.%.*s", (int)size, word ? word + 1 : "");
-}
-
-static bool is_one_of(const char *name, const char *const *names)
-{
-    for (; *names; names++) {
-        if (strcmp(*names, name) == 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* Names of types that are Lua's own. */
@@ -54,7 +45,7 @@ static void print_type(const char *type, bool gives, FILE *out)
             continue;
         }
         type += size;
-        bool is_ours = *type != ':' && !is_one_of(word, own_types);
+        bool is_ours = *type != ':' && !sim_is_listed(word, own_types);
         bool is_any = gives && (strcmp(word, "member") == 0 || strcmp(word, "machine") == 0);
         fprintf(out, "%s%s%s", is_ours ? "faultline." : "", is_ours && is_any ? "any_" : "", word);
     }
@@ -67,10 +58,10 @@ static const char *field_type(const char *name)
     static const char *const flags[] = {"alive", "paused", "done", NULL};
     static const char *const times[] = {"now", "wall", "p50", "p99", NULL};
     static const char *const members[] = {"leader", "vote", NULL};
-    return is_one_of(name, texts)       ? "string?"
-           : is_one_of(name, flags)     ? "boolean"
-           : is_one_of(name, times)     ? "duration"
-           : is_one_of(name, members)   ? "member?"
+    return sim_is_listed(name, texts)       ? "string?"
+           : sim_is_listed(name, flags)     ? "boolean"
+           : sim_is_listed(name, times)     ? "duration"
+           : sim_is_listed(name, members)   ? "member?"
            : strcmp(name, "err") == 0   ? "error?"
            : strcmp(name, "value") == 0 ? "any"
                                         : "integer";
@@ -224,7 +215,7 @@ static bool is_keyword(const char *name)
 {
     static const char *const keywords[] = {"end", "function", "repeat", "until", "in",
                                            "or",  "and",      "not",    NULL};
-    return is_one_of(name, keywords);
+    return sim_is_listed(name, keywords);
 }
 
 /* One argument as it is written, as a name that Lua takes: "{a=, b=}" is options. */

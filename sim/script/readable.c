@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/readable.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/private_values.h"
 #include "sim/script/object.h"
 #include "sim/script/sandbox/sandbox.h"
@@ -100,11 +101,6 @@ static int count_fields(lua_State *lua, int table, lua_Integer length)
     return count;
 }
 
-static int compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* Appends to the text on top of the stack. */
 static void add_fields(struct printer *printer, int table, lua_Integer length)
 {
@@ -128,7 +124,7 @@ static void add_fields(struct printer *printer, int table, lua_Integer length)
             lua_rawseti(lua, text + 1, slot);
         }
     }
-    qsort((void *)fields, (size_t)slot, sizeof fields[0], compare_texts);
+    qsort((void *)fields, (size_t)slot, sizeof fields[0], sim_compare_texts);
 
     for (int next = 0; next < slot; next++) {
         lua_pushvalue(lua, text);

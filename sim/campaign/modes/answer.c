@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/campaign/modes/answer.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/console.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/claims.h"
@@ -294,11 +295,6 @@ static void print_election_rate(FILE *out, const struct campaign_tally *tally)
     fputc('\n', out);
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static void print_latency(FILE *out, const struct campaign_tally *tally)
 {
     const char **names = sim_allocate(tally->metric_count * sizeof *names);
@@ -308,7 +304,7 @@ static void print_latency(FILE *out, const struct campaign_tally *tally)
             names[count++] = tally->metrics[i].name;
         }
     }
-    qsort((void *)names, count, sizeof *names, compare_names);
+    qsort((void *)names, count, sizeof *names, sim_compare_texts);
 
     bool is_assumed = tally->scenario->cluster_diagnosis.is_disk_assumed;
     bool is_mostly_disk = count == 0; /* Between sites, the stated distances decide. */

@@ -2,6 +2,7 @@
 #include "sim/campaign/night/retries.h"
 
 #include "sim/base/affixes.h"
+#include "sim/base/compare.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/statistics/grid.h"
 
@@ -51,13 +52,6 @@ bool campaign_retries_has_span(const struct campaign_retries *retries, struct ca
     return false;
 }
 
-static int compare_retried_seeds(const void *a, const void *b)
-{
-    uint64_t left = *(const uint64_t *)a;
-    uint64_t right = *(const uint64_t *)b;
-    return (left > right) - (left < right);
-}
-
 uint64_t *campaign_retries_of_shard(const struct campaign_retries *retries, uint64_t shard,
                                     uint64_t shard_count, size_t *count)
 {
@@ -77,7 +71,7 @@ uint64_t *campaign_retries_of_shard(const struct campaign_retries *retries, uint
         }
     }
     if (found_count > 0) {
-        qsort(seeds, found_count, sizeof seeds[0], compare_retried_seeds);
+        qsort(seeds, found_count, sizeof seeds[0], sim_compare_u64);
     }
 
     *count = 0;

@@ -2,6 +2,7 @@
 #include "sim/campaign/statistics/tally.h"
 
 #include "core/base/hash.h"
+#include "sim/base/compare.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/evidence.h"
 #include "sim/campaign/exhaust/map.h"
@@ -350,12 +351,7 @@ static void add_failure(struct campaign_tally *tally, enum campaign_failure_kind
 /* Is what this judge found the hazard that the scenario is there to show? */
 static bool is_shown(const struct script_scenario *scenario, enum check_judge judge)
 {
-    for (const char *const *name = scenario->shows; name && *name; name++) {
-        if (strcmp(*name, check_info(judge)->name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return sim_is_listed(check_info(judge)->name, scenario->shows);
 }
 
 static bool add_violation(struct campaign_tally *tally, uint64_t seed, const struct script_outcome *outcome)
@@ -459,16 +455,9 @@ bool campaign_tally_add(struct campaign_tally *tally, uint64_t seed, const struc
     return is_good;
 }
 
-static int compare_doubles(const void *a, const void *b)
-{
-    double left = *(const double *)a;
-    double right = *(const double *)b;
-    return (left > right) - (left < right);
-}
-
 void campaign_metric_sort(struct campaign_metric *metric)
 {
-    qsort(metric->values, metric->count, sizeof metric->values[0], compare_doubles);
+    qsort(metric->values, metric->count, sizeof metric->values[0], sim_compare_doubles);
 }
 
 void campaign_tally_sort(struct campaign_tally *tally)

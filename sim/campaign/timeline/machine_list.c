@@ -1,23 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/timeline/machine_list.h"
 
+#include "sim/base/compare.h"
+
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-static int compare_machine_numbers(const void *a, const void *b)
-{
-    uint32_t left = *(const uint32_t *)a;
-    uint32_t right = *(const uint32_t *)b;
-    return (left > right) - (left < right);
-}
-
 void campaign_list_machines(uint32_t *machines, uint32_t known, uint32_t count, char out[CAMPAIGN_NAME_MAX])
 {
     assert(known <= count);
-    qsort(machines, known, sizeof machines[0], compare_machine_numbers);
+    qsort(machines, known, sizeof machines[0], sim_compare_u32);
 
     size_t used = 0;
     out[0] = '\0';

@@ -19,7 +19,7 @@
 enum { TEXT_MAX = 512 };
 
 /* A partition is many links at one instant: one row for all of them. */
-static bool is_of_links(enum sim_event_kind kind)
+bool campaign_is_of_links(enum sim_event_kind kind)
 {
     return kind == SIM_EVENT_CUT || kind == SIM_EVENT_HEAL || kind == SIM_EVENT_LINK ||
            kind == SIM_EVENT_HOLD || kind == SIM_EVENT_RELEASE;
@@ -27,7 +27,7 @@ static bool is_of_links(enum sim_event_kind kind)
 
 static bool join_last(struct campaign_ring *ring, const struct sim_event *event)
 {
-    if (ring->count == 0 || ring->last_kind != event->kind || !is_of_links(event->kind)) {
+    if (ring->count == 0 || ring->last_kind != event->kind || !campaign_is_of_links(event->kind)) {
         return false;
     }
     struct campaign_event *row = &ring->events[(ring->count - 1) % ring->capacity];

@@ -29,6 +29,8 @@ void campaign_ring_release(struct campaign_ring *ring);
 struct campaign_event *campaign_ring_take_events(struct campaign_ring *ring, size_t *count);
 void campaign_events_free(struct campaign_event *events, size_t count);
 
+/* Whether the event changes a link between machines. */
+bool campaign_is_of_links(enum sim_event_kind kind);
 /* How many digits behind a second's point tell the rows apart: 3, 6 or 9. */
 uint32_t campaign_events_digits(const struct campaign_event *events, size_t count);
 /* Rows of (time, member, what), the last `limit` of them. */

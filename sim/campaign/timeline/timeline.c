@@ -11,6 +11,7 @@
 #include "sim/campaign/timeline/commits.h"
 #include "sim/campaign/timeline/own_events.h"
 #include "sim/campaign/timeline/relevant.h"
+#include "sim/campaign/timeline/ring.h"
 #include "sim/campaign/timeline/script/items.h"
 #include "sim/campaign/timeline/trail_rows.h"
 #include "sim/campaign/timeline/witness.h"
@@ -36,12 +37,6 @@ enum {
     LOSSES_MAX = 256,
     OPEN_MAX = 64
 };
-
-static bool is_of_links(enum sim_event_kind kind)
-{
-    return kind == SIM_EVENT_CUT || kind == SIM_EVENT_HEAL || kind == SIM_EVENT_LINK ||
-           kind == SIM_EVENT_HOLD || kind == SIM_EVENT_RELEASE;
-}
 
 /* The end of "link m1 to m2: delay 2.5 s", from the colon on; "" if the row has none. */
 static const char *change_in(const char *text)
@@ -140,7 +135,7 @@ static struct campaign_kept *add_row(struct campaign_story *timeline, enum campa
     if (recorder && !sim_event_is_detail(event->kind)) {
         cause = recorder->cause;
     }
-    if (is_same && is_of_links(event->kind) && last->cause.step == cause.step &&
+    if (is_same && campaign_is_of_links(event->kind) && last->cause.step == cause.step &&
         strcmp(change_in(last->text), change_in(take_text)) == 0) {
         join(last, event);
         free(take_text);

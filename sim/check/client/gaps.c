@@ -9,17 +9,11 @@
  *
  * Both are necessary conditions. No search tries to assign the writes to the gaps. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/compare.h"
 #include "sim/check/client/operands.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
-
-static int compare_stamps(const void *a, const void *b)
-{
-    uint64_t left = *(const uint64_t *)a;
-    uint64_t right = *(const uint64_t *)b;
-    return (left > right) - (left < right);
-}
 
 /* Whether what is known of its key leaves room for it at a revision at which no change was seen. */
 static bool fits(const struct check_clients *clients, const struct seen_cluster *cluster,
@@ -64,7 +58,7 @@ static void count_authors(struct check_clients *clients, const struct seen_clust
             stamps[count++] = clients->writes.at[slot]->stamp;
         }
     }
-    qsort(stamps, count, sizeof *stamps, compare_stamps);
+    qsort(stamps, count, sizeof *stamps, sim_compare_u64);
     for (uint64_t slot = clients->grant_count; slot < cluster->gaps.count; slot++) {
         uint64_t author = slot - clients->grant_count;
         int64_t revision = cluster->gaps.at[slot];

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/lease_queue.h"
 
+#include "sim/base/compare.h"
 #include "sim/check/client/lease_expiry.h"
 
 #include <stdlib.h>
@@ -39,13 +40,6 @@ static uint64_t count_undescribed(const struct check_clients *clients)
     return count;
 }
 
-static int compare_times(const void *left, const void *right)
-{
-    uint64_t left_ns = *(const uint64_t *)left;
-    uint64_t right_ns = *(const uint64_t *)right;
-    return (left_ns > right_ns) - (left_ns < right_ns);
-}
-
 uint64_t check_lease_queue_ns(const struct check_clients *clients, const struct seen_lease *lease,
                               uint64_t due_ns, uint64_t restarted_ns)
 {
@@ -60,7 +54,7 @@ uint64_t check_lease_queue_ns(const struct check_clients *clients, const struct 
         }
         times_ns[count++] = other_ns > due_ns && other_ns <= due_ns + SAME_TIME_NS ? due_ns : other_ns;
     }
-    qsort(times_ns, count, sizeof *times_ns, compare_times);
+    qsort(times_ns, count, sizeof *times_ns, sim_compare_u64);
 
     /* Once the server is idle after `due_ns`, it has taken the lease. */
     uint64_t idle_ns = 0;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/page.h"
 
-#include "sim/check/histories/output.h"
+#include "sim/base/compare.h"
 #include "sim/base/utf8.h"
+#include "sim/check/histories/output.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,13 +11,6 @@
 #include <string.h>
 
 enum { STEP = 90, LANE = 34, LEFT = 120 }; /* Pixels per event, per process, and of the left margin. */
-
-static int compare(const void *a, const void *b)
-{
-    uint32_t left = *(const uint32_t *)a;
-    uint32_t right = *(const uint32_t *)b;
-    return left < right ? -1 : left > right;
-}
 
 /* How many of the events shown came before this one. */
 static uint32_t place_of(const uint32_t *events, uint32_t count, uint32_t event)
@@ -65,7 +59,7 @@ static void draw(FILE *file, const struct check_show *show)
             events[count++] = show->calls[i].answered.event;
         }
     }
-    qsort(events, count, sizeof *events, compare);
+    qsort(events, count, sizeof *events, sim_compare_u32);
     (void)fprintf(file, "<div class=\"scroll\"><svg width=\"%" PRIu32 "\" height=\"%" PRIu32 "\">\n",
                   LEFT + (count + 2) * STEP, lane_count * LANE + 4);
     for (uint32_t i = 0; i < show->count; i++) {

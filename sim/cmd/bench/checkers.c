@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/bench/checkers.h"
 
+#include "sim/base/compare.h"
 #include "sim/cmd/bench/world.h"
 
 #include <stdlib.h>
@@ -28,16 +29,9 @@ static uint32_t list_variants(uint64_t *variants)
     return count;
 }
 
-static int compare(const void *a, const void *b)
-{
-    double left = *(const double *)a;
-    double right = *(const double *)b;
-    return (left > right) - (left < right);
-}
-
 static struct bench_share share_of(uint64_t judges, double *parts)
 {
-    qsort(parts, SEEDS, sizeof parts[0], compare);
+    qsort(parts, SEEDS, sizeof parts[0], sim_compare_doubles);
     return (struct bench_share){.judges = judges,
                                 .middle = parts[SEEDS / 2],
                                 .least = parts[0],

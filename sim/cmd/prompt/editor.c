@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/cmd/prompt/editor.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/console.h"
 #include "sim/base/memory.h"
 
@@ -62,11 +63,6 @@ static void add_match(void *list, const char *name)
     }
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 /* Copies the name that ends at `end`, and returns its start. */
 static const char *word_before(const char *line, const char *end, char out[WORD_BYTES])
 {
@@ -99,7 +95,7 @@ static unsigned char offer(EditLine *line, struct matches *matches)
         return CC_ERROR;
     }
 
-    qsort((void *)matches->names, matches->count, sizeof(char *), compare_names);
+    qsort((void *)matches->names, matches->count, sizeof(char *), sim_compare_texts);
     char *first = matches->names[0];
     const char *last = matches->names[matches->count - 1];
     size_t shared = 0;

@@ -1,5 +1,6 @@
 /* Reads the table of c:app and a:restart: a command line, followed by named options. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/compare.h"
 #include "sim/script/bindings/application.h"
 
 #include <stdlib.h>
@@ -75,11 +76,6 @@ static const char *const *read_list(const struct reading *reading, const char *k
     return list;
 }
 
-static int compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* Sorted, because the order of a Lua table must not reach the run. */
 static const char **read_names(const struct reading *reading, const char *key, int table, size_t *count)
 {
@@ -92,7 +88,7 @@ static const char **read_names(const struct reading *reading, const char *key, i
         }
         names[(*count)++] = copy_text(reading, key, lua_gettop(lua) - 1);
     }
-    qsort(names, *count, sizeof *names, compare_texts);
+    qsort(names, *count, sizeof *names, sim_compare_texts);
     return names;
 }
 

@@ -434,7 +434,7 @@ int script_client_txn(lua_State *lua)
     return call(lua, "cli:txn", client, &request, end_txn);
 }
 
-static int end_revision(lua_State *lua, int status, lua_KContext context)
+int script_client_end_revision(lua_State *lua, int status, lua_KContext context)
 {
     const struct script_wait *wait = (const struct script_wait *)context;
     int failed = script_client_failed(lua, wait);
@@ -451,7 +451,7 @@ int script_client_compact(lua_State *lua)
     sim_machine_number client = script_client_self(lua, "compact");
     struct wire_request request = {.kind = WIRE_COMPACT, .physical = true};
     request.revision = script_check_whole(lua, 2, "cli:compact(rev)", INT64_MIN, INT64_MAX);
-    return call(lua, "cli:compact", client, &request, end_revision);
+    return call(lua, "cli:compact", client, &request, script_client_end_revision);
 }
 
 /* --- leases --- */
@@ -633,23 +633,11 @@ int script_client_alarms(lua_State *lua)
     return call(lua, "cli:alarms", client, &request, end_alarms);
 }
 
-static int end_disarm(lua_State *lua, int status, lua_KContext context)
-{
-    const struct script_wait *wait = (const struct script_wait *)context;
-    int failed = script_client_failed(lua, wait);
-    (void)status;
-    if (failed) {
-        return failed;
-    }
-    lua_pushboolean(lua, 1);
-    return 1;
-}
-
 int script_client_disarm(lua_State *lua)
 {
     sim_machine_number client = script_client_self(lua, "disarm");
     const struct wire_request request = {.kind = WIRE_ALARM, .alarm = WIRE_ALARM_CLEAR};
-    return call(lua, "cli:disarm", client, &request, end_disarm);
+    return call(lua, "cli:disarm", client, &request, script_client_done);
 }
 
 static int end_status(lua_State *lua, int status, lua_KContext context)

@@ -20,6 +20,8 @@ sim_machine_number script_client_self(lua_State *lua, const char *method);
 int script_client_failed(lua_State *lua, const struct script_wait *wait);
 /* The end of a call that has nothing to say but that it is done: `true`. */
 int script_client_done(lua_State *lua, int status, lua_KContext context);
+/* The end of a call that returns the revision of its reply. */
+int script_client_end_revision(lua_State *lua, int status, lua_KContext context);
 /* A lease object, or its number, at `index`. */
 int64_t script_check_lease(lua_State *lua, int index, const char *call);
 /* Push a new lease object of the client at 1, which asked for it at `asked_ns` of its own

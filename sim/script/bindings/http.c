@@ -1,5 +1,6 @@
 /* c:http: one HTTP request over the simulated network. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/base/compare.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/catalogue/reliance.h"
@@ -99,11 +100,6 @@ static int push_response(lua_State *lua, int status, lua_KContext context)
     return 1;
 }
 
-static int compare_lines(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* The result stays on the stack. It is sorted, because the order of a Lua table must not reach the run. */
 static struct base_bytes read_headers(lua_State *lua, bool is_json)
 {
@@ -127,7 +123,7 @@ static struct base_bytes read_headers(lua_State *lua, bool is_json)
     if (is_json) {
         lines[count++] = "Content-Type: application/json\r\n";
     }
-    qsort(lines, count, sizeof *lines, compare_lines);
+    qsort(lines, count, sizeof *lines, sim_compare_texts);
     luaL_Buffer text;
     luaL_buffinit(lua, &text);
     for (size_t i = 0; i < count; i++) {

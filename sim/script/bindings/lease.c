@@ -209,18 +209,6 @@ static int call_auto(lua_State *lua)
     return 0;
 }
 
-static int end_revoke(lua_State *lua, int status, lua_KContext context)
-{
-    const struct script_wait *wait = (const struct script_wait *)context;
-    int failed = script_client_failed(lua, wait);
-    (void)status;
-    if (failed) {
-        return failed;
-    }
-    lua_pushboolean(lua, 1);
-    return 1;
-}
-
 static int call_revoke(lua_State *lua)
 {
     struct sim_world *world = NULL;
@@ -232,7 +220,7 @@ static int call_revoke(lua_State *lua)
     }
     lease->sure_ns = 0;
     lease->possible_ns = 0;
-    return script_wait_call(lua, "lease:revoke", lease->client, 0, &request, end_revoke);
+    return script_wait_call(lua, "lease:revoke", lease->client, 0, &request, script_client_done);
 }
 
 static void get_lease(lua_State *lua, const void *object, size_t field)

@@ -17,18 +17,6 @@ static uint64_t lease_deadline(struct sim_world *world, void *context)
     return context ? script_lease_deadline(world, context) : UINT64_MAX;
 }
 
-static int end_wait(lua_State *lua, int status, lua_KContext context)
-{
-    const struct script_wait *wait = (const struct script_wait *)context;
-    int failed = script_client_failed(lua, wait);
-    (void)status;
-    if (failed) {
-        return failed;
-    }
-    lua_pushinteger(lua, script_wait_response(wait)->revision);
-    return 1;
-}
-
 int script_lock_wait(lua_State *lua)
 {
     const struct script_client *client = script_object_at(lua, 1, &script_client_class);
@@ -36,7 +24,7 @@ int script_lock_wait(lua_State *lua)
     int64_t lease = script_check_lease(lua, 3, "cli:lock");
     uint64_t within_ns = lua_isnoneornil(lua, 4) ? CLIENT_NEVER : script_check_ns(lua, 4, "cli:lock");
     return script_wait_lock(lua, "cli:lock", (sim_machine_number)client->head.number, name, lease, within_ns,
-                            end_wait);
+                            script_client_end_revision);
 }
 
 int script_lock_hold(lua_State *lua)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/comparison/difference.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
@@ -48,11 +49,6 @@ static void add(struct script_differences *out, struct script_difference differe
     out->items[out->count++] = difference;
 }
 
-static int compare_names(const void *left, const void *right)
-{
-    return strcmp(*(const char *const *)left, *(const char *const *)right);
-}
-
 /* The names in either object, sorted, and followed by NULL. For free(). */
 static const char **names_of(const json_t *left, const json_t *right)
 {
@@ -66,7 +62,7 @@ static const char **names_of(const json_t *left, const json_t *right)
             }
         }
     }
-    qsort(names, count, sizeof *names, compare_names);
+    qsort(names, count, sizeof *names, sim_compare_texts);
     return names;
 }
 

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/run/inputs.h"
 
+#include "sim/base/compare.h"
 #include "sim/script/lock_check/lock_check.h"
 #include "sim/script/script.h"
 
@@ -9,12 +10,7 @@
 
 static bool has_tag(const struct script_scenario *scenario, const char *name)
 {
-    for (const char *const *tag = scenario->tags; tag && *tag; tag++) {
-        if (strcmp(*tag, name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return sim_is_listed(name, scenario->tags);
 }
 
 bool script_scenario_is_fuzzer(const struct script_scenario *scenario)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/strict/replies.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/nearest.h"
 #include "sim/base/text.h"
 #include "sim/script/sandbox/sandbox.h"
@@ -38,11 +39,6 @@ static bool is_read_by_scenario(lua_State *lua)
            script_source_named(script_state_of(lua)->sources, frame.source);
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* Adds the string keys of a table, except those that the reply at 1 has if `only_absent`. */
 static size_t add_keys(lua_State *lua, int table, bool only_absent, const char *names[FIELDS_MAX],
                        size_t count)
@@ -70,7 +66,7 @@ static int on_missing_field(lua_State *lua)
 
     const char *names[FIELDS_MAX] = {NULL};
     size_t count = add_keys(lua, lua_upvalueindex(2), true, names, add_keys(lua, 1, false, names, 0));
-    qsort(names, count, sizeof names[0], compare_names);
+    qsort(names, count, sizeof names[0], sim_compare_texts);
 
     char advice[300] = "";
     const char *nearest = sim_nearest(name, names, count);

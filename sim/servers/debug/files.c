@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/debug/machines.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/file_copy.h"
 
 #include <errno.h>
@@ -25,16 +26,11 @@ static void add_name(void *context, const char *name)
     server_arguments_add(context, "%s", name);
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 static int list_sorted(struct linux_kernel *kernel, const char *path, struct server_arguments *names)
 {
     int error = linux_inspect_list(kernel, path, add_name, names);
     if (names->count > 0) {
-        qsort(names->items, names->count, sizeof names->items[0], compare_names);
+        qsort(names->items, names->count, sizeof names->items[0], sim_compare_texts);
     }
     return error;
 }

@@ -4,6 +4,7 @@
 #include "sim/servers/symbols/inside.h"
 
 #include "sim/base/affixes.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 #include <dwarf.h>
@@ -213,11 +214,6 @@ static void read_dwarf(struct symbols_reading *reading)
 
 /* --- symbol tables --- */
 
-static int compare_addresses(const void *a, const void *b)
-{
-    return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
-}
-
 static Elf_Scn *find_section(Elf *elf, uint32_t type, GElf_Shdr *section)
 {
     Elf_Scn *next = NULL;
@@ -238,7 +234,7 @@ static bool read_table(struct symbols_reading *reading, uint32_t type)
     for (uint32_t i = 0; i < known_count; i++) {
         known[i] = reading->entries[i].site.host ? 0 : reading->entries[i].site.address;
     }
-    qsort(known, known_count, sizeof known[0], compare_addresses);
+    qsort(known, known_count, sizeof known[0], sim_compare_u64);
     for (int i = 0; data && gelf_getsym(data, i, &symbol); i++) {
         const char *name = elf_strptr(reading->elf, section.sh_link, symbol.st_name);
         if (GELF_ST_TYPE(symbol.st_info) != STT_FUNC || symbol.st_shndx == SHN_UNDEF || symbol.st_size == 0 ||
@@ -247,7 +243,7 @@ static bool read_table(struct symbols_reading *reading, uint32_t type)
             continue;
         }
         has_function = true;
-        if (!bsearch(&symbol.st_value, known, known_count, sizeof known[0], compare_addresses)) {
+        if (!bsearch(&symbol.st_value, known, known_count, sizeof known[0], sim_compare_u64)) {
             add(reading, keep_name(reading, name), "", 0, (struct symbols_site){.address = symbol.st_value});
         }
     }

@@ -13,6 +13,7 @@
 #include "sim/servers/symbols/inside.h"
 
 #include "core/base/hash.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 #include <dwarf.h>
@@ -94,11 +95,6 @@ static bool is_wait(const char *name)
     return name && has_any(name, parts);
 }
 
-static int compare_addresses(const void *a, const void *b)
-{
-    return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
-}
-
 static void add_address(struct addresses *list, uint64_t address)
 {
     list->items = sim_grow(list->items, &list->capacity, list->count + 1, sizeof address);
@@ -108,13 +104,13 @@ static void add_address(struct addresses *list, uint64_t address)
 static void sort(struct addresses *list)
 {
     if (list->count > 0) {
-        qsort(list->items, list->count, sizeof list->items[0], compare_addresses);
+        qsort(list->items, list->count, sizeof list->items[0], sim_compare_u64);
     }
 }
 
 static bool lists(const struct addresses *list, uint32_t count, uint64_t address)
 {
-    return count > 0 && bsearch(&address, list->items, count, sizeof address, compare_addresses);
+    return count > 0 && bsearch(&address, list->items, count, sizeof address, sim_compare_u64);
 }
 
 static const char *symbol_name(Elf *elf, size_t table, size_t slot, GElf_Sym *symbol)
@@ -486,7 +482,7 @@ static int compare_sites(const void *left, const void *right)
 {
     const struct symbols_lock_site *a = left;
     const struct symbols_lock_site *b = right;
-    int order = compare_addresses(&a->address, &b->address);
+    int order = sim_compare_u64(&a->address, &b->address);
     order = order != 0 ? order : a->is_for_applications - b->is_for_applications;
     order = order != 0 ? order : a->is_plain - b->is_plain;
     order = order != 0 ? order : strcmp(a->name, b->name);

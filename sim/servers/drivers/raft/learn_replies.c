@@ -545,16 +545,6 @@ static bool are_asked_for(const struct learn_evidence *evidence, const struct dr
     return !is_most(unasked_count, count, 10);
 }
 
-static bool has_decisive(const struct dialect_reply *form)
-{
-    for (uint32_t slot = 0; slot < form->success.count; slot++) {
-        if (form->success.items[slot].is_decisive) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool has_seen_rejection(const struct inquiry *inquiry)
 {
     for (const struct pair *pair = inquiry->all.items; pair < inquiry->all.items + inquiry->all.count;
@@ -602,9 +592,9 @@ static bool try_append_reply(struct learn_evidence *evidence, struct driver_dial
 
         /* Some field must show that it is Raft's reply, and some must tell a success from a rejection. */
         is_learned = find_conditions(inquiry, 85) && (form->term_count > 0 || form->has_match) &&
-                     (has_decisive(form) || form->has_match || dialect->refusals.count > 0) &&
+                     (dialect_has_decisive_field(form) || form->has_match || dialect->refusals.count > 0) &&
                      are_asked_for(evidence, dialect);
-        dialect->knows_rejection = has_decisive(form) || has_seen_rejection(inquiry);
+        dialect->knows_rejection = dialect_has_decisive_field(form) || has_seen_rejection(inquiry);
     }
     end_inquiry(inquiry);
     return is_learned;
@@ -734,8 +724,8 @@ bool learn_vote_reply(struct learn_evidence *evidence, struct driver_dialect *di
         /* A call gets a reply in any case, so that needs a flag. A server without calls may refuse by silence. */
         bool is_call = inquiry->successes.items[0].reply->message.decoded.is_reply;
         is_learned = find_conditions(inquiry, 75) && explains_reigns(inquiry) &&
-                     (has_decisive(form) || !is_call) &&
-                     (form->term_count > 0 || (dialect->shares_channel && has_decisive(form)));
+                     (dialect_has_decisive_field(form) || !is_call) &&
+                     (form->term_count > 0 || (dialect->shares_channel && dialect_has_decisive_field(form)));
     }
     end_inquiry(inquiry);
 

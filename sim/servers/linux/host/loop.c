@@ -5,6 +5,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/host/control.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 #include <stddef.h>
@@ -58,11 +59,6 @@ bool linux_loop_count_pass(struct linux_tracee *tracee)
     return tracee->pass_count > PASSES_PER_TURN;
 }
 
-static int compare_addresses(const void *a, const void *b)
-{
-    return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
-}
-
 /* The lowest of the sorted addresses that occurs at least `minimum` times; also the largest count. */
 static uint64_t first_frequent(const uint64_t *addresses, size_t count, size_t minimum, size_t *most)
 {
@@ -95,7 +91,7 @@ void linux_loop_identify(struct linux_tracee *tracee)
             addresses[count++] = registers.rip;
         }
     } while (++steps < SAMPLE_STEPS && linux_spin_step(tracee, &registers));
-    qsort(addresses, count, sizeof addresses[0], compare_addresses);
+    qsort(addresses, count, sizeof addresses[0], sim_compare_u64);
     size_t most = 0;
     (void)first_frequent(addresses, count, SIZE_MAX, &most);
     tracee->loop_address = first_frequent(addresses, count, most * 2 / 5, &most);

@@ -10,16 +10,6 @@
 static struct server_arguments watched;
 static struct server_arguments started;
 
-static bool has_name(const struct server_arguments *names, const char *name)
-{
-    for (uint32_t i = 0; i < names->count; i++) {
-        if (strcmp(names->items[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void server_executions_watch(const char *name)
 {
     server_arguments_add(&watched, "%s", name);
@@ -27,14 +17,14 @@ void server_executions_watch(const char *name)
 
 bool server_executions_include(const char *name)
 {
-    return has_name(&started, name);
+    return server_arguments_has(&started, name);
 }
 
 static void note_path(const char *path)
 {
     const char *slash = strrchr(path, '/');
     const char *name = slash ? slash + 1 : path;
-    if (has_name(&watched, name) && !has_name(&started, name)) {
+    if (server_arguments_has(&watched, name) && !server_arguments_has(&started, name)) {
         server_arguments_add(&started, "%s", name);
     }
 }

@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include "sim/servers/server/containers/inside.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/nearest.h"
 #include "sim/servers/server/host/mounts.h"
 
@@ -27,11 +28,6 @@ static size_t kind_of(const char *name)
     return kind;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 /* Sorted. A name occurs twice if something is mounted over it. */
 static struct server_arguments list_folder(const struct server_service *service, const char *path)
 {
@@ -54,7 +50,7 @@ static struct server_arguments list_folder(const struct server_service *service,
         }
     }
     if (names.count > 0) {
-        qsort(names.items, names.count, sizeof names.items[0], compare_names);
+        qsort(names.items, names.count, sizeof names.items[0], sim_compare_texts);
     }
     return names;
 }

@@ -2,6 +2,7 @@
 #define _XOPEN_SOURCE 700
 #include "sim/servers/server/host/binaries.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/host_image.h"
 #include "sim/base/text.h"
 #include "sim/servers/server/driver.h"
@@ -37,12 +38,7 @@ void server_binaries_list(const struct server_binaries *binaries, char *out, siz
 
 static bool is_tool(const struct server_driver *driver, const char *name)
 {
-    for (const char *const *tool = driver->tools; *tool; tool++) {
-        if (strcmp(*tool, name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return sim_is_listed(name, driver->tools);
 }
 
 void server_read_head(const char *path, char out[SERVER_HEAD_MAX])

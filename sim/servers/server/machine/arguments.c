@@ -60,6 +60,16 @@ bool server_arguments_split(struct server_arguments *list, const char *text)
     return text != NULL;
 }
 
+bool server_arguments_has(const struct server_arguments *list, const char *text)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (strcmp(list->items[i], text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void server_arguments_release(struct server_arguments *list)
 {
     for (uint32_t i = 0; i < list->count; i++) {

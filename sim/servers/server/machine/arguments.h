@@ -18,6 +18,7 @@ void server_arguments_add(struct server_arguments *list, const char *format, ...
 /* Appends the words of `text`. Quotes and backslashes group and escape as in a shell, and nothing
  * is expanded. Returns false for an unclosed quote or a final backslash. */
 bool server_arguments_split(struct server_arguments *list, const char *text);
+bool server_arguments_has(const struct server_arguments *list, const char *text);
 void server_arguments_release(struct server_arguments *list);
 
 #endif

@@ -55,19 +55,9 @@ void server_node_behave(const struct server_node *node)
                                                   .work_thousandths = server_work_thousandths(node)});
 }
 
-static bool contains(const struct server_arguments *requests, const char *request)
-{
-    for (uint32_t i = 0; i < requests->count; i++) {
-        if (strcmp(requests->items[i], request) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool is_listed(const struct server_node *node, const char *request)
 {
-    if (contains(&node->server->optional_calls, request)) {
+    if (server_arguments_has(&node->server->optional_calls, request)) {
         return true;
     }
     for (const struct sim_machine *app = NULL; (app = sim_next_colocated(node->machine, app));) {
@@ -144,12 +134,12 @@ static bool gather(const struct server_node *node, struct server_arguments *requ
         if (observer && observer->unsupported) {
             observer->unsupported(observer->context, request);
         }
-        if (sim_is_member(node->machine) && contains(&node->server->learned_calls, request)) {
+        if (sim_is_member(node->machine) && server_arguments_has(&node->server->learned_calls, request)) {
             continue;
         }
 
         has_any = true;
-        if (!contains(requests, request)) {
+        if (!server_arguments_has(requests, request)) {
             server_arguments_add(requests, "%s", request);
         }
     }
