@@ -66,11 +66,17 @@ const struct sim_target *script_target(lua_State *lua)
 void script_need(lua_State *lua, enum sim_capability capability)
 {
     const struct sim_target *target = script_target(lua);
-    if (!sim_target_can(target, capability)) {
-        const char *hook = target->hooks && !target->deployment ? hooks[capability] : NULL;
-        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, which %s%s does not offer%s%s", texts[capability],
-                    target->deployment ? "a deployment of " : "", target->name,
-                    hook ? "; the driver lacks " : "", hook ? hook : "");
+    if (sim_target_can(target, capability)) {
+        return;
+    }
+
+    /* The server itself may well have what its driver does not describe. */
+    if (target->hooks && !target->deployment && hooks[capability]) {
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, but the driver lacks %s", texts[capability],
+                    hooks[capability]);
+    } else {
+        script_doom(lua, SCRIPT_INAPPLICABLE, "needs %s, which %s%s does not offer", texts[capability],
+                    target->deployment ? "a deployment of " : "", target->name);
     }
 }
 

@@ -21,6 +21,7 @@ return {
 }
 END
 gives 0 '^ok *a member is added' server d.lua
+has '^skip .*: needs leases, but the driver lacks grant, renew and revoke$'
 gives 0 ' held, 0 did not' fuzz --server d.lua --seeds 10 --jobs 1
 gives 3 'the driver lacks get' run --brief --server d.lua --seeds 1 --jobs 1
 finish
