@@ -18,6 +18,12 @@ static inline bool sim_ends_with(const char *text, const char *suffix)
     return size >= strlen(suffix) && strcmp(text + size - strlen(suffix), suffix) == 0;
 }
 
+/* Whether the line has nothing but white space. */
+static inline bool sim_is_blank(const char *line)
+{
+    return line[strspn(line, " \t\r")] == '\0';
+}
+
 /* The rest of the text, or NULL if it has another start. */
 static inline const char *sim_after_prefix(const char *text, const char *prefix)
 {

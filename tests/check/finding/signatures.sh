@@ -46,4 +46,11 @@ gives 1 '^new findings' "$@" -v
 sed -n '/^new findings/{n;p;}' out >known
 gives 0 ' 1 known' "$@" --known known
 gives 1 '^new findings' "$@" --known known --param 'before=FATAL: checksum mismatch in the ledger'
+
+test_case "a blank line does not replace an exit's last words"
+for blank in ' ' '\r' '\t \r'; do
+    printf '%s\n' 'scenario "blank" { run = function(c)' \
+        "c:app { 'sh', '-c', 'echo out of luck; echo \"$blank\"; exit 1' } sleep(2*s) end }" >blank.lua
+    gives 1 'exit status 1 after: out of luck' run blank.lua --program sh --seed 1
+done
 finish

@@ -3,6 +3,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/servers/server/apps/apps.h"
 
+#include "sim/base/affixes.h"
 #include "sim/check/evidence.h"
 #include "sim/servers/linux/control.h"
 #include "sim/servers/server/containers/services.h"
@@ -212,8 +213,10 @@ void server_app_output(struct server_node *node, int pid, struct base_bytes line
     if (options_of(node)->is_test) {
         server_test_results_see_line(node, text);
     }
-    if (line.size > 1 || (line.size == 1 && line.data[0] != '\r')) {
+    if (!sim_is_blank(text)) {
         (void)snprintf(node->last_line, sizeof node->last_line, "%s", text);
+    }
+    if (line.size > 1 || (line.size == 1 && line.data[0] != '\r')) {
         server_crash_see(&node->crash, text, node->world->now_ns);
         server_exits_see_line(node, text);
     }

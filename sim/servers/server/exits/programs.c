@@ -6,14 +6,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/server/state.h"
 
+#include "sim/base/affixes.h"
 #include "sim/check/finding/finding.h"
 
 #include <stdio.h>
 
 void server_program_see_line(struct server_program_evidence *program, const char *line, uint64_t now_ns)
 {
-    if (line[0] != '\0') {
+    if (!sim_is_blank(line)) {
         (void)snprintf(program->last_line, sizeof program->last_line, "%s", line);
+    }
+    if (line[0] != '\0') {
         server_crash_see(&program->crash, line, now_ns);
     }
 }

@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/server/state.h"
 
+#include "sim/base/affixes.h"
 #include "sim/base/encoding.h"
 #include "sim/base/environment.h"
 #include "sim/servers/server/apps/apps.h"
@@ -95,8 +96,10 @@ static void output(void *context, int pid, int stream, struct base_bytes line)
     if (server_process_of(node, pid)) {
         server_app_tell_line(node, line);
     }
-    if (last_line && line.size > 0) {
+    if (last_line && !sim_is_blank(text)) {
         (void)snprintf(last_line, sizeof node->last_line, "%s", text);
+    }
+    if (last_line && line.size > 0) {
         server_crash_see(&node->crash, text, node->world->now_ns);
 
         /* What follows decides from the line, so it gets the hidden values too: one may be a word of the log. */
