@@ -11,6 +11,7 @@
 #include "reports/trend.h"
 #include "reports/write_error.h"
 #include "sim/base/affixes.h"
+#include "sim/base/compare.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/brief.h"
@@ -25,6 +26,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/reached.h"
 #include "sim/campaign/recordings.h"
+#include "sim/campaign/short_layout.h"
 #include "sim/campaign/verdicts/conclusion.h"
 #include "sim/campaign/verdicts/warnings.h"
 #include "sim/cmd/cmd.h"
@@ -335,6 +337,9 @@ static int write_reports(const char *command, const char *db, struct target *tar
         (void)fflush(stdout);
         campaign_print_conclusion(is_only_printed ? stdout : stderr, campaign);
     }
+    if (is_merged && status == CMD_HELD && !target->summary) { /* A job ends with its own summary. */
+        campaign_print_sum_line(stdout, campaign);
+    }
     uint32_t count = report_write(&target->files, campaign, failed);
     if (is_merged && !report_github(campaign, stderr)) {
         failed[count++] = "GITHUB_STEP_SUMMARY";
@@ -464,11 +469,6 @@ static int compare_systems(const char **paths, uint32_t count, struct target *ta
     return worse_status(status, target->is_outdated ? CMD_UNJUDGED : CMD_HELD);
 }
 
-static int compare_paths(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static int merge(const char **paths, uint32_t count, struct target *target)
 {
     const char *output = target->output;
@@ -480,7 +480,7 @@ static int merge(const char **paths, uint32_t count, struct target *target)
     if (status != CMD_HELD) {
         return status;
     }
-    qsort(paths, count, sizeof paths[0], compare_paths); /* The result must not depend on their order. */
+    qsort(paths, count, sizeof paths[0], sim_compare_texts); /* The result must not depend on their order. */
     struct report_db *db =
         report_db_lock_take(&target->lock, output, error) ? report_db_new(output, error) : NULL;
     bool is_good = db != NULL;

@@ -29,7 +29,7 @@ divides() {
     sqlite3 part1.db 'DELETE FROM run WHERE seed % 2 = 0'
     gives 0 held "$1" --resume --db part1.db
     is 'the runs' "$(runs_in whole.db)" "$(runs_in part*.db)"
-    "$faultline" merge part*.db -o merged.db
+    gives 0 ' held, 0 did not (.* runs)$' merge part*.db -o merged.db
     is 'the stored plan' "$(sqlite3 whole.db 'SELECT * FROM range')" "$(sqlite3 merged.db 'SELECT * FROM range')"
 
     missing=$(seeds_in part2.db four)
