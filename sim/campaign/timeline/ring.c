@@ -7,7 +7,6 @@
 #include "sim/campaign/text.h"
 #include "sim/campaign/timeline/relevant.h"
 #include "sim/campaign/timeline/row_kind.h"
-#include "sim/campaign/timeline/row_kind.h"
 #include "sim/campaign/timeline/script/print.h"
 #include "sim/campaign/timeline/why.h"
 
