@@ -1,4 +1,4 @@
-/* Looks inside the machines of a replay without changing it. README.md describes the design. */
+/* Looks inside the machines of a replay without changing it. travel.c and session.c describe the design. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVERS_DEBUG_DEBUG_H
 #define SIM_SERVERS_DEBUG_DEBUG_H

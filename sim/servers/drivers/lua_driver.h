@@ -79,7 +79,8 @@ struct driver_file {
     bool has_uncached_boot;
 };
 
-/* A member's incarnation or a client's session. It owns sockets, timers and programs. */
+/* A member's incarnation or a client's session. It owns sockets, timers and programs, which close when it
+ * ends. Its queued events are then dropped, so its coroutines never resume. */
 struct driver_scope {
     struct server_session session; /* Zero for a member. */
     uint32_t member;               /* Of a session. A new pod no longer has the session's address. */

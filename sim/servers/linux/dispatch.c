@@ -10,7 +10,15 @@
  * Invariants:
  * - `thread->file` holds a reference until the result, even if another thread closes the descriptor.
  * - A call's result enters the digest once, however often its handler has run.
- * - A hook may end the burst before or after the call, but what it reads stays out of the digest. */
+ * - A hook may end the burst before or after the call, but what it reads stays out of the digest.
+ *
+ * A handler follows three rules:
+ * - If it cannot finish, it returns linux_block(...). After any wake-up it is called again, with `is_retry` set and
+ *   its progress in `thread->wait`, so needless wake-ups are harmless.
+ * - The digest covers each call's time, thread, number, stack pointer and result, and the bytes that linux_copy_in
+ *   and linux_copy_out move. So it reads input with padding by linux_copy_struct, and clears output structs
+ *   completely.
+ * - It maps memory with linux_memory_map. A bare host call would let the host choose the address. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/kernel.h"
 

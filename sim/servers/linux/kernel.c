@@ -8,15 +8,30 @@
  * - Every entry point that may create work ends with linux_settle, so `armed_ns` is never later than the next
  *   work.
  * - Runs do not nest. Within one, linux_settle does nothing, because the run settles at its end.
- * - The random streams depend only on the seed, the machine and its incarnation. */
+ * - The random streams depend only on the seed, the machine and its incarnation.
+ *
+ * Each way in which the host could affect a run has a remedy:
+ *
+ *     addresses and the auxiliary vector    process/loader.c and process/layout.c choose them
+ *     cpuid                                 host/processor.c where the host can trap it; process/environment.c
+ *     a container's seccomp profile         PTRACE_SYSEMU stops before any filter; host/access.c
+ *     rdtsc, rdtscp, rdrand and rdseed      process/instructions.c
+ *     resident memory                       process/memory_limit.c counts pages by their content
+ *     MADV_FREE                             acts as MADV_DONTNEED
+ *     mincore and overcommit                all pages count as resident, and mappings use MAP_NORESERVE
+ *     XSAVE headers and the resume flag     are cleared, because they record the host's preemptions
+ *     the metadata and order of host files  are derived from paths, or fixed
+ *     spin loops and other busy loops       host/spin.c and process/busy.c
+ *
+ * The supervisor has no timer in its own process, and only the signal handler of host/cpuid_trap.c. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/kernel.h"
 
 #include "sim/base/bulk_hash.h"
 #include "sim/servers/linux/files/container.h"
 
-#include "sim/world/disk/strict.h"
 #include "sim/servers/linux/process/holds.h"
+#include "sim/world/disk/strict.h"
 
 #include <stdarg.h>
 

@@ -5,7 +5,7 @@
  * run: threads execute a burst of about 50 us of simulated processor time, and the next burst
  * starts that much later. Early and repeated runs are harmless.
  *
- * Addresses and ports are in host byte order. README.md describes the design. */
+ * Addresses and ports are in host byte order. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVERS_LINUX_LINUX_H
 #define SIM_SERVERS_LINUX_LINUX_H

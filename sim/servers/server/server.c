@@ -1,3 +1,14 @@
+/* The server target's table. Its files follow three rules:
+ *
+ * - Status is not evidence. Polls serve scenarios, the diagram and the wait for convergence, and logs are only early
+ *   hints. Safety checkers see client traffic, member lists, decoded peer messages and the WAL. The exceptions are a
+ *   member's own statements of its applied index, configuration and role, to which Raft's rules hold it.
+ * - Doubt is not a verdict. What the emulation cannot vouch for ends the run through sim_world_halt.
+ * - Nothing of the host enters a run but libraries and a driver's mounts. Binaries appear as /opt/bin/NAME, with a
+ *   fixed environment.
+ *
+ * machine/node.c keeps a scenario's callback from entering a kernel again. Replies reach a client as queue items for
+ * the same reason. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/server/server.h"
 

@@ -1,4 +1,4 @@
-/* Unmodified server binaries as a target. README.md describes the design. */
+/* Unmodified server binaries as a target. server.c states the rules of its design. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVERS_SERVER_SERVER_H
 #define SIM_SERVERS_SERVER_SERVER_H

@@ -1,3 +1,6 @@
+/* A snapshot is recognised as another message of the leader, with its term, and with the index and term of a
+ * committed entry that the receiver needs. New fields in a known message are ignored, except that a new flag makes a
+ * vote or a reply unknown, and new data may be a snapshot. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/drivers/raft/reader.h"
 

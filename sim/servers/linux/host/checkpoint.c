@@ -3,7 +3,12 @@
  * or with nested checkpoints an earlier one, which reaps it while it waits.
  *
  * Twins map the same arenas as the originals. Only one of the two sets runs at a time, so it suffices
- * to save the arenas' contents and to put them back afterwards. */
+ * to save the arenas' contents and to put them back afterwards.
+ *
+ * Host state that outlasts a step must therefore be private after fork, or lie in an arena. Host files are read with
+ * pread, because descriptors share their offsets. A host call that breaks this rule, such as MADV_DONTFORK, sets
+ * `forks_inexactly`. No checkpoint is possible after that, or above SAVED_BYTES_MAX of shared memory and mapped
+ * files. Runs then start from the beginning, and the debugger lacks commands, goroutines and Java's threads. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/host/control.h"
 

@@ -1,4 +1,10 @@
-/* The life of a native machine. */
+/* The life of a native machine.
+ *
+ *     program ─▶ eth0 ═ wire ─▶ packet socket ─▶ linux_host.transmit ─▶ the world's links ─▶ another machine's wire
+ *        │                           └─▶ flows.c ─▶ linux_host.tap
+ *        └─ fsync ─▶ seccomp notification ─▶ sim_disk, which only times it
+ *
+ * The world's links apply all network faults, so there is no bridge, firewall or queueing discipline to configure. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/native/state.h"
 

@@ -1,4 +1,4 @@
-/* Machines of linux.h on the host's own kernel, in real time. README.md describes the design. */
+/* Machines of linux.h on the host's own kernel, in real time. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SERVERS_LINUX_NATIVE_NATIVE_H
 #define SIM_SERVERS_LINUX_NATIVE_NATIVE_H

@@ -1,4 +1,9 @@
-/* Keeps a run in step with real time, and measures how well the host manages that. */
+/* Keeps a run in step with real time, and measures how well the host manages that.
+ *
+ * The world's time never runs ahead of real time, but may lag behind it. A request therefore counts from no later
+ * than it was sent. A packet or an exit waits until the world has reached the real time at which it was seen, so a
+ * reply counts from no earlier than it was given. Lag can only widen an operation's interval, which is why safety is
+ * checked on a busy host too. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/native/state.h"
 

@@ -5,7 +5,11 @@
  *           --it passes a marked loop often (host/loop.c)------> paused --> running
  *           --5 CPU-seconds go by--> the loop is marked, and the run starts again (sim/base/preemption.h)
  *   paused  --the pauses add up to 20 ms--> running without them --5 CPU-seconds--> a long mark, and again
- *           --with a long mark, to the limit--> unrestrained --5 CPU-seconds go by--> reported */
+ *           --with a long mark, to the limit--> unrestrained --5 CPU-seconds go by--> reported
+ *
+ * The first mark is limited to 20 ms, because the same code may also serve a real computation. A loop that computes
+ * between system calls is marked too, if its machine uses seconds of CPU time for less than 100 simulated ms. Its
+ * threads then pause between the calls, so that time passes much as on real hardware. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/kernel.h"
 

@@ -3,7 +3,10 @@
  * A Go function starts by comparing the stack pointer with a guard. If that fails, it calls the runtime,
  * which grows the stack or yields, and then starts again. The breakpoint is on that branch, so a call
  * counts once. To hold a goroutine, the guard is set to the value that asks it to yield, each time it
- * comes back. A long hold parks it instead (go_parking.c). */
+ * comes back. A long hold parks it instead (go_parking.c).
+ *
+ * A hold of over 20 ms is long. During a shorter one the goroutine keeps yielding, and its member notices network
+ * input up to 12 ms late. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/kernel.h"
 
