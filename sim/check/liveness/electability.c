@@ -1,3 +1,10 @@
+/* A member can win if it is a voter in the last configuration that it applied, and the running members whose logs are
+ * not ahead of its own are a quorum of that configuration. They must vote even if they take themselves for learners,
+ * or do not know the candidate.
+ *
+ * An external core may use a change before it is applied. If it reports its configuration, a voter with the newest
+ * log can also win by that configuration. Only the logs of Raft cores and of etcd are visible. On other targets, a
+ * leader is due only if every voter has a running quorum in its own configuration. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/electability.h"
 

@@ -1,3 +1,16 @@
+/* A period is fault-free if all of this holds:
+ *
+ * - All members are healthy and connected, and the leader is stable.
+ * - Links lose at most 0.1 % of messages and have no bandwidth limit, and a heartbeat's round trip fits in half an
+ *   election timeout.
+ * - Clocks drift by at most 1 %.
+ * - There was no administrative request for 5 s.
+ *
+ * Without loss, overload or slow syncs, `prompt` allows a request at most 9 network delays, 12 syncs, 3 ms and its
+ * estimated queueing time. Followers apply it within two more heartbeats. A request may time out if its member
+ * installs a snapshot instead of applying it. A call has no bound if its lease can expire within 1 s or, after a
+ * checkpoint, within 1 s plus the bound. A call that fails at the client counts only if its deadline was at least 3 s
+ * and covers the bound. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/liveness/fault_free.h"
 

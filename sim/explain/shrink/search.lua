@@ -1,5 +1,15 @@
 -- SPDX-License-Identifier: Apache-2.0
--- The order of the search. README.md gives the reasons.
+-- The search for a checker's finding takes these steps in order:
+--
+-- 1. Repeat the recording exactly, on its seed.
+-- 2. Remove unrelated keys, all faults, the beginning of the run, and whole methods. That makes later candidates
+--    cheap.
+-- 3. Name members by their roles, such as the leader, as soon as such a plan fails. An exact plan loses its failure
+--    whenever a removal moves an election.
+-- 4. Remove single steps, members and options; raise the failure rate; replace loads; and round the waits.
+--
+-- kept.lua takes all other failures: an assertion, a fault of --exhaust, a script that adapts to the server, and a
+-- finding that the recording does not reproduce.
 local require = ...
 local host = require "native"
 local amplification = require "shrink.amplification"

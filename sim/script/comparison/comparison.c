@@ -1,3 +1,16 @@
+/* A comparison has these steps:
+ *
+ * 1. The seed runs on the new build as usual. If that run has a failure that --known does not accept, nothing is
+ *    compared.
+ * 2. answers.c obtains the base's observations, from the cache or from a run.
+ * 3. difference.c compares them in order, until the requests or their effects diverge.
+ * 4. This file confirms each difference that is not accepted. Under three more timings, the base must repeat its
+ *    answer, and the new build must never give it. A timing changes the simulation's seed, but not the script's. A
+ *    run that fails before it answers does not count.
+ * 5. After a divergence, both builds run again without that step, and the next round begins at 3.
+ * 6. run/outcome.c ranks the differences, any failure of the new build in those runs, and any doubt. If a confirmed
+ *    difference wins, shorten.c removes steps from it, and the other differences are noted. The same ranking gives
+ *    the interim result before each further run. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/comparison/comparison.h"
 

@@ -1,4 +1,4 @@
-/* --base-binary: a run also fails if what its scenario observes differs on the base build. README.md has the method. */
+/* --base-binary: a run also fails if what its scenario observes differs on the base build. comparison.c has the method. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_SCRIPT_COMPARISON_COMPARISON_H
 #define SIM_SCRIPT_COMPARISON_COMPARISON_H
