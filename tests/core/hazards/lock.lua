@@ -150,3 +150,22 @@ scenario "lock: only a fencing token keeps a sleeper out" {
     expect(other:get("fenced") == "other's", "the fenced key has the current holder's value")
   end,
 }
+
+-- A client measures `within` on its own clock. With a fast one, its wait ends before the scenario's deadline, which
+-- would otherwise turn any result into a timeout.
+scenario "lock: a wait ends early on a fast clock" {
+  tags = { "lock", "clock" }, seeds = 3,
+  cluster = { members = 1 },
+  network = { tcp = false, latency = 140*ms },
+  run = function(c)
+    c:await_healthy()
+    local first, second = c:client(), c:client()
+    local first_lease, second_lease = first:grant(60*s), second:grant(60*s)
+    first:clock { drift = 1 }
+    second:clock { drift = 1 }
+    -- The lock takes two round trips, which is over half of this wait.
+    local lock = assert(first:lock("lock", { lease = first_lease, within = 1*s }))
+    expect(first:get(lock.key), "a lock that is won at the last moment keeps its key")
+    expect(not second:lock("lock", { lease = second_lease, within = 4*s }), "a waiter that gives up gets no lock")
+  end,
+}

@@ -185,3 +185,51 @@ scenario "a member that returns to an idle cluster gets its snapshot" {
     eventually(function() return follower.revision == c:leader().revision end, { within = 5*s })
   end,
 }
+
+-- No append may follow the snapshot, since it would replace the old tail by itself.
+scenario "snapshot: it replaces a longer log, and the member restarts" {
+  needs = { "model" },
+  tags = { "snapshot", "crash" }, seeds = 3,
+  cluster = { members = 3, snapshot_entries = 30, catchup_entries = 5 },
+  network = { tcp = false },
+  run = function(c)
+    c:await_healthy()
+    local old = c:leader()
+    local inside, outside = c:client { endpoints = old, timeout = 1*s }, c:client { endpoints = c:followers() }
+    c:isolate(old)
+    for i = 1, 200 do inside:async("put", "lost", tostring(i)) end
+    c:await_leader { other_than = old }
+    sleep(100*ms)
+    for i = 1, 120 do expect(outside:put("k", tostring(i))) end
+    local tail, applied = old.last_index, old.applied
+    c:heal()
+    c:inject("drop", { type = "MsgApp", to = old })
+    eventually(function() return old.applied > applied end)
+    expect(old.applied < tail, "the old log reached beyond the snapshot")
+    sleep(100*ms)
+    old:crash()
+    old:restart()
+    sleep(1*s)
+    expect(old.alive and old.last_index < tail, "the member restarts without its old tail")
+  end,
+}
+
+scenario "snapshot: the disk fills up while one is received" {
+  tags = { "snapshot", "full" }, seeds = 3,
+  cluster = { members = 3, snapshot_entries = 30, catchup_entries = 5 },
+  network = { tcp = false },
+  run = function(c)
+    c:await_healthy()
+    local cli, victim = c:client { endpoints = c:leader() }, c:followers()[1]
+    victim:crash()
+    for i = 1, 120 do expect(cli:put("k" .. i, string.rep("x", 50))) end
+    victim:disk { full = victim.disk_used + 2*KiB } -- The log has room for a few records, but the snapshot has none.
+    victim:restart()
+    sleep(2*s)
+    if victim.alive then victim:crash() end
+    victim:disk { full = 0 }
+    victim:restart()
+    sleep(1*s)
+    expect(victim.alive, "the member restarts once there is space")
+  end,
+}

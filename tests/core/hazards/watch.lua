@@ -323,3 +323,22 @@ scenario "watch: from far back, in more than one batch" {
     end
   end,
 }
+
+scenario "watch: a receiver that hangs holds up no other that is behind" {
+  tags = { "watch", "slow receiver" }, seeds = 3,
+  cluster = { members = 1 },
+  network = { tcp = false, window = 8*KiB },
+  run = function(c)
+    c:await_healthy()
+    local writer, hung, slow = c:client(), c:client(), c:client()
+    hung:watch("k")
+    local watch = slow:watch("k")
+    for _, cli in ipairs { hung, slow } do
+      cli:pause()
+      for _ = 1, 20 do expect(writer:put("k", string.rep("x", 1*KiB))) end
+    end
+    slow:resume()
+    for _ = 1, 40 do expect(watch:next { within = 1*s }, "the receiver that reads again catches up") end
+    hung:resume()
+  end,
+}
