@@ -68,11 +68,17 @@ static bool is_in_procedure(const struct sim_machine *machine)
 {
     const struct steps_machine *own = steps_of(machine);
     const struct sim_step_host *host = machine->world->target->steps;
-    if (own->restore.file.data) {
-        /* A core has no separate tool, and restores as it starts. */
-        return host ? host->is_restoring(machine) : !steps_is_serving(machine);
+    if (!own->restore.file.data && !own->is_forced) {
+        return false;
     }
-    return own->is_forced && !steps_is_serving(machine);
+    if (host) {
+        return own->restore.file.data ? host->is_restoring(machine) : !steps_is_serving(machine);
+    }
+
+    /* A core has no separate tool, and restores as it starts. It stays ready if it loses its leader later. */
+    struct sim_member_view view;
+    sim_member_view(machine->world, machine->number, false, &view);
+    return !view.ready;
 }
 
 void steps_restart(struct sim_machine *machine)
