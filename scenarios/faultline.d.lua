@@ -196,7 +196,7 @@
 ---@field reorder? faultline.fraction `reorder = 0`: fraction of packets, or of a core's Raft messages, that may be reordered
 ---@field corrupt? faultline.fraction `corrupt = 0`: fraction of frames in which one to three bits flip
 ---@field bandwidth? faultline.size `bandwidth = nil`: bytes per second per link; nil: unlimited
----@field queue? integer `queue = 4096`: maximum frames in flight per link; more are dropped, except snapshot chunks and client traffic that is being read
+---@field queue? integer `queue = 4096`: maximum frames in flight per link; more are dropped, except snapshot chunks, and client traffic that uses tcp or is being read
 ---@field window? faultline.size `window = 64*KiB`: flow-control window for watch events and snapshot chunks
 ---@field mtu? faultline.size `mtu = 1500`: larger IP packets are dropped, and their sender is not told
 ---@field tcp? boolean `tcp = true`: false: a core's Raft messages are datagrams, which are lost for good, and flow as soon as a cut heals; fixed for the whole run. Real programs always use TCP

@@ -29,6 +29,7 @@ void member_join(struct member *member)
     boot->state = MEMBER_BOOT_JOIN;
     boot->asked = (struct base_bytes){0};
     boot->join = (struct member_join){
+        .began_ns = member->now_ns,
         .deadline_ns = member->now_ns + MEMBER_JOIN_NS,
         .confirmed_until_ns = member->now_ns + MEMBER_JOIN_CONFIRMED_NS,
         .first_call = boot->call + 1,
@@ -67,6 +68,7 @@ void member_join_next(struct member *member)
         join->is_heard_out = join->unconfirmed_call < UINT64_MAX && !join->is_silent;
         join->is_silent = false;
         join->has_unled_peer = false;
+        join->live_count = join->answers;
         join->answers = 0;
         join->misses = 0;
         join->is_pausing = true;
@@ -154,6 +156,44 @@ static bool is_trusted(struct member *member, const struct wire_response *respon
     return false;
 }
 
+/* etcd asks its peers in turn whether a downgrade is enabled. That is a linearizable read, so without a quorum each
+ * live peer takes a request timeout (cluster_util.go: getDowngradeEnabledFromRemotePeers; etcd-io/etcd#18385). */
+static uint64_t downgrade_check_end_ns(const struct member *member, const struct wire_response *response,
+                                       const struct wire_member *self)
+{
+    const struct member_join *join = &member->boot.join;
+    if (self->name.size > 0) {
+        return join->began_ns; /* A wiped member must meet the leader's heartbeat, which stops it in etcd too. */
+    }
+
+    uint32_t voters = 0;
+    for (uint32_t i = 0; i < response->member_count; i++) {
+        voters += !response->members[i].is_learner;
+    }
+
+    uint32_t waits = 0;
+    if (response->id >= join->unconfirmed_call) {
+        waits = join->live_count;
+    } else if (voters == 2 && !self->is_learner) {
+        waits = 1; /* The only other voter has answered without a confirmation. */
+    }
+    return join->began_ns + waits * member_request_timeout(member);
+}
+
+/* The next round begins at `end_ns`, and the pause counts against no deadline. */
+static void pause_until(struct member *member, uint64_t end_ns)
+{
+    struct member_boot *boot = &member->boot;
+    if (boot->join.is_pausing && boot->due_ns == end_ns) {
+        return; /* A late answer has come during this pause. */
+    }
+    boot->join.deadline_ns += end_ns - member->now_ns;
+    boot->join.confirmed_until_ns += end_ns - member->now_ns;
+    boot->join.is_pausing = true;
+    boot->asked = (struct base_bytes){0};
+    boot->due_ns = end_ns;
+}
+
 void member_join_answered(struct member *member, const struct wire_response *response)
 {
     if (response->status != BASE_OK) {
@@ -173,6 +213,11 @@ void member_join_answered(struct member *member, const struct wire_response *res
         if (!member->boot.join.is_pausing) {
             member_join_next(member);
         }
+        return;
+    }
+    uint64_t checked_ns = downgrade_check_end_ns(member, response, self);
+    if (member->config.has_etcd_waits && member->now_ns < checked_ns) {
+        pause_until(member, checked_ns);
         return;
     }
     raft_id own = self->id;

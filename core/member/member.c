@@ -162,9 +162,8 @@ void member_leader_changed(struct member *member, raft_id leader)
     member_reads_leader_changed(member);
     member_lessor_leader_changed(member);
 
-    /* A lost announcement is repeated only after its timeout, as in etcd. But a fault in the instant of the first
-     * election precedes etcd's first message, so there the announcement goes to the second leader. */
-    if (!member->is_published && has_applied_only_bootstrap(member)) {
+    /* If the first leader is lost with this member's announcement, etcd waits for the request's timeout. */
+    if (!member->config.has_etcd_waits && !member->is_published && has_applied_only_bootstrap(member)) {
         member->publish_ns = 0;
     }
     maybe_publish(member);

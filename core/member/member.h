@@ -73,6 +73,7 @@ struct member_config {
     uint64_t checkpoint_interval_ns;  /* Between checkpoints of a lease; 0: 5 min. */
     uint32_t watch_batch;             /* Revisions in one response to a watch; 0: 1,000. */
     uint32_t compaction_batch;        /* Keys in one step of a compaction; 0: 1,000. */
+    bool has_etcd_waits;              /* A start waits for etcd's needless timeouts (README.md §2.5, §4.3). */
 };
 
 /* Why a member came to its end by itself: the first word of what host.stop is told. */

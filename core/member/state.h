@@ -369,6 +369,8 @@ struct member_join {
     bool is_silent;           /* One of this round neither answers nor refuses. */
     bool has_unled_peer;      /* One of this round belongs to a cluster that has had no leader. */
     bool is_heard_out;        /* None was silent in a whole round of unconfirmed questions. */
+    uint32_t live_count;      /* The peers that answered in the last whole round. */
+    uint64_t began_ns;
     raft_index known_applied; /* As far was the one who has applied most. */
     struct wal_text mismatch; /* What did not fit, last. */
     uint64_t confirmed_until_ns;

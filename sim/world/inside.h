@@ -67,6 +67,13 @@ struct sim_idle_connections {
     uint32_t sender_life, receiver_life;
 };
 
+/* TCP's congestion window, as large messages see it; see network/flow_control.c. */
+struct sim_slow_start {
+    uint64_t window_bytes;
+    uint64_t round_ns;   /* When the latest round trip began, */
+    uint64_t sent_bytes; /* and what was sent in it. */
+};
+
 /* One direction between two machines. */
 struct sim_link {
     uint64_t last_arrival_ns;
@@ -98,6 +105,7 @@ struct sim_link {
     uint64_t connected_ns;    /* While either direction is cut: since when, */
     uint32_t connected_life;  /* and the sender's incarnation then; 0 if it was down. */
     struct sim_pipeline pipeline;
+    struct sim_slow_start slow_start;
     struct sim_idle_connections idle;
     bool is_filtered; /* A fault of single messages may take what is sent. */
 };
@@ -116,6 +124,9 @@ struct sim_work {
 struct sim_connection {
     uint32_t client;
     uint64_t number;
+    uint32_t watch_count;
+    bool has_renewals;        /* Their stream stays open. */
+    uint32_t idle_ping_count; /* Since the last request, and without an open stream. */
 };
 
 /* A soft timer: one pending event at most is the right one; it looks again when it
@@ -210,6 +221,7 @@ struct sim_member_state {
     bool is_booting;                   /* It has not reported its identity yet. */
     bool heals;                        /* It restarts when the faults end. */
     enum sim_station station;          /* While it lives: its Raft role, as others see it. */
+    uint64_t elected_ns;               /* When it last became the leader. */
     bool is_learner;
     struct member_status last; /* As it was when it went down. */
     uint64_t last_hash;
@@ -611,6 +623,8 @@ void sim_machine_drop_work(struct sim_machine *machine);
 void sim_machine_end(struct sim_machine *machine, enum sim_doom killed_by, bool is_silent);
 /* After a step: carry out what it recorded, charge the processor. */
 void sim_machine_begin(struct sim_machine *machine);
+/* Moves the clients' waiting writes behind the first waiting message of a new leader, if there is one. */
+void sim_machine_defer_writes(struct sim_machine *machine);
 void sim_timer_set(struct sim_machine *machine, struct sim_soft_timer *timer, enum sim_item_kind kind,
                    uint64_t due_ns);
 uint64_t sim_machine_now(const struct sim_machine *machine);

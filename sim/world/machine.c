@@ -13,6 +13,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/inside.h"
 
+#include "core/kv/kv.h"
 #include "sim/base/memory.h"
 #include "sim/world/data/durations.h"
 #include "sim/world/faults/record.h"
@@ -251,6 +252,67 @@ static bool put_disk_first(struct sim_machine *machine)
     }
     machine->work[machine->work_first] = disk;
     return true;
+}
+
+static struct sim_work *work_at(struct sim_machine *machine, uint32_t place)
+{
+    assert(place < machine->work_count);
+    return &machine->work[(machine->work_first + place) & (machine->work_capacity - 1)];
+}
+
+static bool is_from_new_leader(const struct sim_frame *frame, raft_term term)
+{
+    if (!frame || !frame->message || frame->message->kind != WIRE_RAFT) {
+        return false;
+    }
+    const struct raft_message *raft = &frame->message->raft;
+    return raft->term > term && (raft->type == RAFT_MSG_APP || raft->type == RAFT_MSG_HEARTBEAT);
+}
+
+static bool is_write(const struct sim_frame *frame)
+{
+    if (!frame || !frame->message || frame->message->kind != WIRE_REQUEST) {
+        return false;
+    }
+    const struct wire_request *request = &frame->message->request;
+    return request->kind == WIRE_LEASE_GRANT || request->kind == WIRE_LEASE_REVOKE ||
+           request->kind == WIRE_COMPACT || (request->kind == WIRE_KV && !kv_is_read_only(&request->op));
+}
+
+static bool ends_client_connection(const struct sim_world *world, const struct sim_frame *frame)
+{
+    return frame && world->machines[frame->from]->role == SIM_ROLE_CLIENT &&
+           (frame->is_reset || frame->message->kind == WIRE_GOODBYE);
+}
+
+void sim_machine_defer_writes(struct sim_machine *machine)
+{
+    struct raft_status_report report;
+    member_get_report(machine->as_member.member, &report);
+    uint32_t end = 0;
+    while (end < machine->work_count &&
+           !is_from_new_leader(work_at(machine, end)->frame, report.hard_state.term)) {
+        end++;
+    }
+    if (end == machine->work_count) {
+        return;
+    }
+
+    struct sim_work *deferred = sim_allocate((end + 1) * sizeof *deferred);
+    uint32_t count = 0;
+    for (uint32_t place = 0; place <= end; place++) {
+        const struct sim_work work = *work_at(machine, place);
+        /* A connection must not end before its writes are read. */
+        if (is_write(work.frame) || (count > 0 && ends_client_connection(machine->world, work.frame))) {
+            deferred[count++] = work;
+        } else {
+            *work_at(machine, place - count) = work;
+        }
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        *work_at(machine, end + 1 - count + i) = deferred[i];
+    }
+    free(deferred);
 }
 
 /* Do what can be done now; come back when the processor is free. */

@@ -5,7 +5,11 @@
 #include "sim/world/inside.h"
 #include "sim/world/network/retransmission.h"
 
-enum { WAIT_ELECTIONS = 30, ELECTIONS_AFTER_BOOTSTRAP = 20 };
+#include <string.h>
+
+enum { WAIT_ELECTIONS = 30, ELECTIONS_AFTER_BOOTSTRAP = 20, ELECTIONS_AFTER_JOIN = 9 };
+
+#define REQUEST_BASE_NS UINT64_C(5000000000) /* A request times out after this and two election timeouts. */
 
 /* etcd waits this long for each peer that is bootstrapping too, whatever the election timeout. */
 #define PEER_PROBE_NS UINT64_C(1000000000)
@@ -57,6 +61,28 @@ uint64_t sim_request_cpu_ns(const struct sim_world *world)
     return 2 * (cpu->request_ns + 2 * cpu->entry_ns + 2 * cpu->message_ns * world->member_count);
 }
 
+uint64_t sim_join_wait_ns(const struct sim_world *world)
+{
+    if (!sim_is_like_etcd(world)) {
+        return 0;
+    }
+    uint64_t election_ns = sim_longest_election_ns(world);
+    uint64_t minority = (world->member_count + 1) / 2;
+    return minority * (REQUEST_BASE_NS + 2 * election_ns) + ELECTIONS_AFTER_JOIN * election_ns;
+}
+
+uint64_t sim_pending_join_ns(const struct sim_world *world)
+{
+    for (uint32_t number = 1; number <= world->member_count; number++) {
+        const struct sim_machine *machine = world->machines[number];
+        const char *state = machine->as_member.boot.state;
+        if (machine->is_alive && machine->as_member.is_booting && state && strcmp(state, "existing") == 0) {
+            return sim_join_wait_ns(world);
+        }
+    }
+    return 0;
+}
+
 uint64_t sim_default_wait_ns(const struct sim_world *world)
 {
     uint64_t election_ns = sim_longest_election_ns(world);
@@ -67,6 +93,9 @@ uint64_t sim_default_wait_ns(const struct sim_world *world)
     }
     uint64_t wait_ns =
         bootstrap_ns > WAIT_ELECTIONS * election_ns ? bootstrap_ns : WAIT_ELECTIONS * election_ns;
+    if (wait_ns < sim_pending_join_ns(world)) {
+        wait_ns = sim_pending_join_ns(world);
+    }
     wait_ns += sim_data_allowance_ns(world);
 
     uint64_t resumed_ns = sim_retransmission_latest_ns(world);

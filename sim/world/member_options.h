@@ -11,6 +11,10 @@ struct check_options sim_check_options(const struct sim_world *world, const stru
 uint64_t sim_longest_election_ns(const struct sim_world *world);
 /* How long a scenario waits by default: 30 such timeouts, or longer while members bootstrap. */
 uint64_t sim_default_wait_ns(const struct sim_world *world);
+/* How long the built-in core can take to serve with a new voter that its quorum needs; 0 unless it waits as etcd does.
+ * The second is 0 too unless a member is joining. */
+uint64_t sim_join_wait_ns(const struct sim_world *world);
+uint64_t sim_pending_join_ns(const struct sim_world *world);
 /* The most CPU time that one request takes on its path through the cluster. */
 uint64_t sim_request_cpu_ns(const struct sim_world *world);
 

@@ -70,6 +70,7 @@ static void on_role(void *context, enum raft_role role, raft_term term, raft_id 
     machine->as_member.station = station_of(machine, role);
     check_role(world->check, world->now_ns, machine->number, role, term, leader);
     if (role == RAFT_LEADER) {
+        machine->as_member.elected_ns = world->now_ns;
         sim_host_led(world, machine->as_member.cluster_id);
     }
     sim_machine_notice(machine, SIM_VERB_ROLE, sim_point_role(role), term, 0);

@@ -5,6 +5,7 @@
 #include "sim/world/inside.h"
 
 #include "sim/world/data/durations.h"
+#include "sim/world/network/retransmission.h"
 
 #include <string.h>
 
@@ -65,6 +66,15 @@ void sim_platter_done(struct sim_machine *machine, uint64_t token)
     }
 }
 
+/* etcd preallocates its open segment and the next one, so a full disk stops it only when its database grows. A
+ * scenario's `preallocate` makes the core do that itself, with operations that take time and can fail. */
+static void hold_segments(struct sim_machine *machine, disk_file file, uint64_t count)
+{
+    if (machine->options.allocate_bytes == 0 && sim_is_like_etcd(machine->world)) {
+        sim_disk_hold_log_room(machine->disk, file, count * machine->options.segment_bytes);
+    }
+}
+
 static enum disk_status platter_list(void *context, const char *directory,
                                      void (*visit)(void *visitor, const char *name), void *visitor)
 {
@@ -75,7 +85,11 @@ static enum disk_status platter_list(void *context, const char *directory,
 static enum disk_status platter_open(void *context, const char *name, disk_file *file, uint64_t *size_bytes)
 {
     struct sim_machine *machine = context;
-    return sim_disk_open(machine->disk, name, file, size_bytes);
+    enum disk_status status = sim_disk_open(machine->disk, name, file, size_bytes);
+    if (status == DISK_OK) {
+        hold_segments(machine, *file, 2);
+    }
+    return status;
 }
 
 static enum disk_status platter_read(void *context, disk_file file, uint64_t offset, void *bytes, size_t size,
@@ -93,6 +107,7 @@ static enum disk_status platter_read(void *context, disk_file file, uint64_t off
 static void platter_close(void *context, disk_file file)
 {
     struct sim_machine *machine = context;
+    hold_segments(machine, file, 0);
     sim_disk_close(machine->disk, file);
 }
 
@@ -117,6 +132,7 @@ static void platter_append(void *context, uint64_t token, disk_file file, struct
              tag_count > 0 ? &tags[tag_count - 1] : NULL)) {
         *pending_of(machine, file) |= kinds;
         expect_done(machine, token, SIM_VERB_APPEND, kinds);
+        hold_segments(machine, file, 2);
         sim_disk_append(machine->disk, token, file, bytes, tags, tag_count);
         sim_data_note_write(machine);
     }

@@ -10,6 +10,7 @@
 #include "sim/script/needs.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/faults/counts.h"
+#include "sim/world/member_options.h"
 
 #include <stdio.h>
 
@@ -307,6 +308,13 @@ struct add_options {
     uint64_t within_ns;
 };
 
+static uint64_t join_within_ns(const struct script_run *run)
+{
+    uint64_t usual_ns = script_cluster_within(run);
+    uint64_t join_ns = sim_join_wait_ns(run->world);
+    return usual_ns > join_ns ? usual_ns : join_ns;
+}
+
 /* native.check_add(c, options): learner, start, within and on of c:add_member. */
 int script_reconfigure_check_add(lua_State *lua)
 {
@@ -318,7 +326,7 @@ int script_reconfigure_check_add(lua_State *lua)
     };
     const struct script_path path = {.call = "c:add_member"};
     struct script_run *run = script_cluster_self(lua, "add_member");
-    struct add_options options = {.start = true, .within_ns = script_cluster_within(run)};
+    struct add_options options = {.start = true, .within_ns = join_within_ns(run)};
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &options);
     lua_pushboolean(lua, options.learner);
     lua_pushboolean(lua, options.start);
@@ -372,7 +380,7 @@ int script_reconfigure_check_many(lua_State *lua)
     };
     const struct script_path path = {.call = "c:change_members"};
     struct script_run *run = script_cluster_self(lua, "change_members");
-    struct many_options options = {.start = true, .within_ns = script_cluster_within(run)};
+    struct many_options options = {.start = true, .within_ns = join_within_ns(run)};
     lua_settop(lua, 2);
     script_read_table(lua, 2, &path, keys, sizeof keys / sizeof keys[0], &options);
     lua_pushinteger(lua, options.add);

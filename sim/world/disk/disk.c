@@ -597,6 +597,14 @@ void sim_disk_allocate(struct sim_disk *disk, uint64_t token, disk_file file, ui
     allocate(disk, token, file, 0, size_bytes);
 }
 
+void sim_disk_hold_log_room(struct sim_disk *disk, disk_file file, uint64_t size_bytes)
+{
+    struct disk_inode *inode = sim_disk_inode_of(disk, file);
+    if (inode->is_log && inode->allocated != size_bytes) {
+        sim_disk_file_allocate(disk, inode, size_bytes);
+    }
+}
+
 void sim_disk_reserve_range(struct sim_disk *disk, disk_file file, uint64_t from, uint64_t end)
 {
     allocate(disk, 0, file, from, end);

@@ -102,6 +102,8 @@ void sim_disk_write(struct sim_disk *disk, uint64_t token, disk_file file, uint6
                     struct base_bytes bytes, const struct disk_tag *tags, uint32_t tag_count);
 void sim_disk_truncate(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t size_bytes);
 void sim_disk_allocate(struct sim_disk *disk, uint64_t token, disk_file file, uint64_t size_bytes);
+/* If the file belongs to the log: holds room for it at once, even beyond the disk's capacity. This is no operation. */
+void sim_disk_hold_log_room(struct sim_disk *disk, disk_file file, uint64_t size_bytes);
 void sim_disk_sync(struct sim_disk *disk, uint64_t token, disk_file file);
 void sim_disk_rename(struct sim_disk *disk, uint64_t token, const char *from, const char *to);
 void sim_disk_remove(struct sim_disk *disk, uint64_t token, const char *name);

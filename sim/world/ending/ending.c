@@ -144,6 +144,7 @@ static uint64_t backlog_end_ns(const struct sim_world *world)
 {
     uint64_t end_ns = world->now_ns;
     postpone(&end_ns, sim_network_backlog_ns(world));
+    postpone(&end_ns, world->now_ns + sim_pending_join_ns(world));
     for (uint32_t number = 1; number <= world->member_count; number++) {
         const struct sim_machine *member = world->machines[number];
         uint64_t idle_ns = sim_disk_idle_ns(member->disk);

@@ -11,6 +11,7 @@
 #include "sim/world/faults/text.h"
 #include "sim/world/faults/turns.h"
 #include "sim/world/network/pipeline.h"
+#include "sim/world/network/retransmission.h"
 #include "sim/world/programs/application.h"
 
 #include <inttypes.h>
@@ -18,9 +19,29 @@
 #include <stdio.h>
 #include <string.h>
 
+/* etcd reports its election before it sends anything, so a fault right after await_leader precedes its first appends.
+ * That matters only in a new cluster: a follower that has heard of the leader sends it its announcement, and serves
+ * nobody until that has timed out. */
+static void lose_first_appends(const struct sim_machine *machine)
+{
+    const struct sim_world *world = machine->world;
+    bool is_just_elected = sim_is_member(machine) && machine->is_alive &&
+                           machine->as_member.station == SIM_LEADER &&
+                           machine->as_member.elected_ns == world->now_ns;
+    if (!is_just_elected || !sim_is_like_etcd(world) || member_is_published(machine->as_member.member)) {
+        return;
+    }
+    for (uint32_t peer = 1; peer <= world->member_count; peer++) {
+        if (peer != machine->number) {
+            sim_link_of(world, machine->number, peer)->cuts++;
+        }
+    }
+}
+
 static void crash(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
+    lose_first_appends(machine);
     sim_fault_begin(machine, SIM_KIND_CRASH);
     sim_cover(machine, SIM_FAULT_CRASH);
     sim_emit(world, SIM_EVENT_CRASH, machine->number, (uint64_t[]){machine->life});
@@ -47,6 +68,7 @@ static void power_off(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;
     write_back_if_dormant(machine);
+    lose_first_appends(machine);
     sim_fault_begin(machine, SIM_KIND_POWER_OFF);
     sim_cover(machine, SIM_FAULT_POWER_OFF);
     sim_emit(world, SIM_EVENT_POWER_OFF, machine->number, (uint64_t[]){machine->life});
@@ -166,6 +188,7 @@ const char *sim_member_pause(struct sim_world *world, sim_machine_number member)
         return sim_refuse(world, "%s is paused already", machine->name);
     }
     sim_emit(world, SIM_EVENT_PAUSE, member, NULL);
+    lose_first_appends(machine);
     sim_turn_see_pause(world, member);
     sim_fault_begin(machine, SIM_KIND_PAUSE);
     sim_cover(machine, SIM_FAULT_PAUSE);
@@ -202,6 +225,13 @@ static void end_gap(struct sim_machine *machine, uint64_t gap_began_ns)
 {
     uint64_t local_ns = sim_machine_now(machine);
     uint64_t draw = sim_random_u64(&machine->random_schedule);
+    /* etcd reads all its connections at once, and a write takes longer to reach Raft than a peer's message. A
+     * deposed leader therefore forwards most writes that have waited for it, and loses a few. */
+    bool writes_win_race = draw < UINT64_MAX / 20;
+    if (sim_is_like_etcd(machine->world) && !writes_win_race) {
+        sim_machine_defer_writes(machine);
+    }
+
     uint64_t ticks = ticks_after_gap(machine, gap_began_ns, local_ns);
     if (ticks > 0 && machine->work_count > 0) {
         machine->as_member.work_before_tick = (uint32_t)(draw % (machine->work_count + 1));

@@ -44,6 +44,36 @@ static void connection_close(struct sim_machine *machine, struct sim_connection 
     memmove(connection, connection + 1, (machine->as_member.connection_count - slot) * sizeof *connection);
 }
 
+static void send_to_client(struct sim_machine *machine, const struct sim_connection *connection,
+                           enum wire_kind kind)
+{
+    const struct wire_message message = {.kind = kind, .refusal.status = BASE_TOO_MANY_REQUESTS};
+    sim_network_send(machine->world, sim_frame_new(machine->world, machine->number, connection->client,
+                                                   connection->number, &message));
+}
+
+/* etcd's gRPC server ends a connection without streams at its fourth ping since the last reply (grpc-go: handlePing).
+ * It also limits pings to one in 5 s, but a client sends real ones at most every 10 s. */
+static void enforce_ping_policy(struct sim_machine *machine, struct sim_connection *connection,
+                                const struct wire_message *message)
+{
+    enum { IDLE_PINGS_MAX = 3 };
+    if (message->kind == WIRE_REQUEST) {
+        connection->idle_ping_count = 0;
+        connection->has_renewals |= message->request.is_streamed;
+        connection->watch_count += message->request.kind == WIRE_WATCH_CREATE;
+        connection->watch_count -= message->request.kind == WIRE_WATCH_CANCEL && connection->watch_count > 0;
+    }
+
+    bool is_idle = connection->watch_count == 0 && !connection->has_renewals;
+    bool is_real_ping =
+        message->kind == WIRE_PING && !machine->world->machines[connection->client]->as_client.has_fast_pings;
+    if (is_real_ping && is_idle && ++connection->idle_ping_count > IDLE_PINGS_MAX) {
+        send_to_client(machine, connection, WIRE_REFUSAL);
+        send_to_client(machine, connection, WIRE_GOODBYE);
+    }
+}
+
 /* A member accepts a client's frame only on an open connection. */
 static bool admit(struct sim_machine *machine, const struct sim_frame *frame)
 {
@@ -62,6 +92,8 @@ static bool admit(struct sim_machine *machine, const struct sim_frame *frame)
     }
     if (frame->message->kind == WIRE_GOODBYE) {
         connection_close(machine, connection);
+    } else {
+        enforce_ping_policy(machine, connection, frame->message);
     }
     return true;
 }

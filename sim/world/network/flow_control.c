@@ -5,8 +5,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/network/flow_control.h"
 
+#include "sim/base/tcp_timers.h"
+#include "sim/world/network/retransmission.h"
+
 enum {
     SMALL_PACKET_BYTES = 1500,
+    SEGMENT_BYTES = 1448,
+    DISTANT_TRIP_NS = 10000000,          /* Below this round trip, slow start costs 1 MiB at most 60 ms. */
     GROWING_WINDOW_BYTES = 64 * 1024,    /* gRPC's initial window. Smaller ones are fixed. */
     WINDOW_BYTES_MAX = 16 * 1024 * 1024, /* grpc-go: bdpLimit */
     REFILL_MS = 100,                     /* A member retries blocked watches this often. */
@@ -80,6 +85,54 @@ enum sim_departure sim_flow_depart(const struct sim_world *world, struct sim_lin
     return passes ? SIM_DEPARTS_AHEAD : SIM_DEPARTS_IN_ORDER;
 }
 
+/* Returns when the last of these bytes can leave. The window doubles in each round trip that fills it, and halves in
+ * each idle timeout, as with Linux's tcp_slow_start_after_idle. */
+static uint64_t pass_window(struct sim_slow_start *tcp, uint64_t now_ns, uint64_t trip_ns, uint64_t bytes)
+{
+    if (now_ns >= tcp->round_ns + trip_ns) {
+        uint64_t timeouts = (now_ns - tcp->round_ns) / (trip_ns + SIM_TCP_TIMEOUT_MIN_NS);
+        uint64_t grown_bytes = greater(tcp->window_bytes, 2 * tcp->sent_bytes);
+        *tcp = (struct sim_slow_start){.window_bytes = timeouts < 64 ? grown_bytes >> timeouts : 0,
+                                       .round_ns = now_ns};
+    }
+    tcp->window_bytes = greater(tcp->window_bytes, (uint64_t)SIM_TCP_INITIAL_WINDOW * SEGMENT_BYTES);
+
+    tcp->sent_bytes += bytes;
+    while (tcp->sent_bytes > tcp->window_bytes) {
+        tcp->sent_bytes -= tcp->window_bytes;
+        tcp->window_bytes *= 2;
+        tcp->round_ns += trip_ns;
+    }
+    return tcp->round_ns;
+}
+
+void sim_flow_start_slowly(struct sim_world *world, struct sim_link *link, const struct sim_frame *frame,
+                           uint64_t *left_ns)
+{
+    if (frame->size_bytes <= SEGMENT_BYTES || !frame->message || !sim_retransmission_is_on(world)) {
+        return;
+    }
+    struct sim_machine *sender = world->machines[frame->from];
+    struct sim_machine *receiver = world->machines[frame->to];
+    uint64_t trip_ns = sim_usual_round_trip_ns(sender, receiver);
+    if (trip_ns < DISTANT_TRIP_NS) {
+        return;
+    }
+
+    uint64_t end_ns =
+        pass_window(&link->slow_start, world->now_ns, trip_ns, wire_encoded_size(frame->message));
+    if (end_ns <= *left_ns) {
+        return;
+    }
+    *left_ns = end_ns;
+    sim_disturb(sender, end_ns);
+    sim_disturb(receiver, end_ns);
+    if (sim_flow_is_bulk(link, frame)) { /* Heartbeats pass it. */
+        link->free_ns = greater(link->free_ns, end_ns);
+        link->bulk_free_ns = greater(link->bulk_free_ns, end_ns);
+    }
+}
+
 struct speedup {
     uint32_t from, to;
     uint64_t old_rate_bytes, new_rate_bytes; /* The new one is 0 without a limit. */
@@ -146,8 +199,9 @@ bool sim_flow_has_backpressure(const struct sim_world *world, const struct sim_l
 {
     const struct sim_machine *receiver = world->machines[frame->to];
     bool is_client_stream = !sim_is_member(receiver) || !sim_is_member(world->machines[frame->from]);
-    return is_client_stream && !frame->is_packet && is_read(link, receiver) &&
-           link->waiting < BACKLOG_FRAMES_MAX;
+    bool slows_sender = is_read(link, receiver) || sim_retransmission_is_on(world);
+    return is_client_stream && !frame->is_packet && slows_sender &&
+           link->waiting + link->held_count < BACKLOG_FRAMES_MAX;
 }
 
 /* gRPC grows the window of a client that keeps reading to the bandwidth-delay product. */

@@ -14,6 +14,9 @@ enum sim_departure {
 /* Reserves bandwidth for the frame, and sets `left_ns` to when its last byte has left. */
 enum sim_departure sim_flow_depart(const struct sim_world *world, struct sim_link *link,
                                    const struct sim_frame *frame, uint64_t *left_ns);
+/* Delays `left_ns` by the round trips in which TCP's congestion window grows to the size of a large message. */
+void sim_flow_start_slowly(struct sim_world *world, struct sim_link *link, const struct sim_frame *frame,
+                           uint64_t *left_ns);
 /* Whether the frame carries entries or a snapshot, or is a packet of a large transfer. */
 bool sim_flow_is_bulk(const struct sim_link *link, const struct sim_frame *frame);
 /* Whether a frame that finds the link's queue full waits instead of being dropped. */

@@ -342,6 +342,7 @@ void sim_network_travel(struct sim_world *world, struct sim_link *link, struct s
         sim_network_lose(world, frame);
         return;
     }
+    sim_flow_start_slowly(world, link, frame, &left_ns);
     uint64_t arrival_ns = left_ns + latency_ns;
     bool is_lossless = sim_retransmission_is_on(world); /* retransmission.c applies loss and corruption. */
     bool is_lost = !is_lossless && ppm_of(draw, 0, options->loss_ppm);

@@ -23,6 +23,13 @@ static inline bool sim_is_like_rafthttp(const struct sim_world *world)
     return sim_world_can(world, SIM_CAN_RAFT_MESSAGES) && sim_world_can(world, SIM_CAN_DATAGRAMS);
 }
 
+/* Whether the built-in core should predict etcd. With datagrams it tests Raft instead, so it leaves out what only
+ * delays or spares a member. */
+static inline bool sim_is_like_etcd(const struct sim_world *world)
+{
+    return sim_retransmission_is_on(world) && sim_world_can(world, SIM_CAN_MODEL);
+}
+
 /* The largest IP packet that crosses such a link. No machine sends one above Ethernet's MTU. */
 static inline uint64_t sim_link_mtu(const struct sim_link_options *options)
 {

@@ -2,6 +2,7 @@
 #include "sim/world/target/member_config.h"
 
 #include "sim/world/data/durations.h"
+#include "sim/world/network/retransmission.h"
 #include "sim/world/quorums.h"
 
 #include <inttypes.h>
@@ -61,6 +62,7 @@ static struct member_config config_of(const struct sim_machine *machine)
         .request_bytes_max = options->max_request_bytes,
         .checkpoint_interval_ns = sim_world_options(machine->world)->cluster.checkpoint_interval_ns,
         .ballast_bytes = sim_data_modelled_bytes(machine->world),
+        .has_etcd_waits = sim_is_like_etcd(machine->world),
 #define CORE_OPTION(name, type, field, value, least, most, text) .field = options->field,
 #include "sim/world/options.def"
     };

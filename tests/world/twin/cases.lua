@@ -226,15 +226,21 @@ scenario "a single renewal waits for a leader" { seeds = 1,
   end,
 }
 
-scenario "the loss of the first leader in the instant of its election costs one election" { seeds = 1,
-  run = function(c)
-    c:await_leader():crash()
-    local crashed, cli = now(), c:client { timeout = 1*s }
-    eventually(function() return cli:put("k", "v") end)
-    record("first_write_time", now() - crashed)
-  end,
-  expect = { { of = "first_write_time", stat = "max", max = 5*s } },
-}
+-- A moment after its election, the followers have sent it their announcements, which they repeat only after 7 s.
+for _, row in ipairs { { "at its election", 0, 0, 5*s }, { "1 ms after its election", 1*ms, 6*s, 8*s } } do
+  local moment, delay, least, most = table.unpack(row)
+  scenario("the first leader crashes " .. moment) { seeds = 1,
+    run = function(c)
+      local leader = c:await_leader()
+      if delay > 0 then sleep(delay) end
+      leader:crash()
+      local crashed, cli = now(), c:client { timeout = 1*s }
+      eventually(function() return cli:put("k", "v") end)
+      record("first_write_time", now() - crashed)
+    end,
+    expect = { { of = "first_write_time", stat = "max", min = least, max = most } },
+  }
+end
 
 since_3_5 "a renewal waits for its member's store commit" { seeds = 1,
   run = function(c)
@@ -266,4 +272,80 @@ since_3_5 "a connection that survives a long cut waits for its retransmission" {
     record("catch_up_time", now() - healed)
   end,
   expect = { { of = "catch_up_time", stat = "median", min = 70*s, max = 100*s } },
+}
+
+scenario "a deposed leader forwards the writes that waited during its pause" { seeds = 1,
+  run = function(c)
+    local leader = with_followers(c)
+    local cli, puts = c:client { endpoints = leader, timeout = 4*s }, {}
+    expect(cli:put("k", "v"))
+    leader:pause()
+    for i = 1, 5 do puts[i] = cli:async("put", "k" .. i, "v") end
+    sleep(3*s)
+    leader:resume()
+    for _, put in ipairs(puts) do record("served_share", put:await() and 1 or 0) end
+  end,
+  expect = { { of = "served_share", stat = "mean", min = 0.6 } },
+}
+
+for _, row in ipairs { { 1, 7*s }, { 3, 14*s } } do
+  local members, wait = row[1], row[2]
+  since_3_5(("a new voter that a cluster of %d needs waits for each live peer"):format(members)) { seeds = 1,
+    cluster = { members = members, strict_reconfig = false },
+    run = function(c)
+      local _, followers = with_followers(c)
+      if followers[1] then followers[1]:crash() end
+      local began = now()
+      expect(c:add_member())
+      expect(now() - began > wait and now() - began < wait + 4*s)
+    end,
+  }
+end
+
+-- The client doubles its interval each time, so the length of an outage shows whether that has happened.
+for _, row in ipairs { { "an idle client", 21*s }, { "a client with a watch", 11*s } } do
+  local kind, expected = row[1], row[2]
+  since_3_5("the pings of " .. kind) { seeds = 1, cluster = { members = 1 },
+    run = function(c)
+      c:await_healthy()
+      local cli = c:client { timeout = 30*s, keepalive = { every = 10*s, timeout = 1*s, idle = true } }
+      expect(cli:put("k", "v"))
+      if kind == "a client with a watch" then cli:watch("other") end
+      sleep(42*s)
+      expect(cli:put("k", "v"))
+      c[1]:pause()
+      local paused = now()
+      expect(not cli:put("k", "v"))
+      expect(math.abs(now() - paused - expected) < 500*ms)
+      c[1]:resume()
+    end,
+  }
+end
+
+scenario "a full disk stops a member only when its database grows" { seeds = 1, cluster = { members = 1 },
+  run = function(c)
+    local cli = c:client { timeout = 1*s }
+    eventually(function() return cli:put("k", "v") end)
+    sleep(1*s)
+    expect(c[1].disk_used > 120*MiB)
+    c[1]:disk { full = c[1].disk_used }
+    expect(cli:put("k", "v"))
+    eventually(function() return not cli:put("k", string.rep("x", 1*KiB)) and not c[1].alive end)
+    expect(c[1].exit:find("db"))
+    c[1]:disk { full = 0 }
+    c[1]:restart()
+  end,
+}
+
+scenario "a large write to distant members starts slowly" { seeds = 1, network = { latency = 35*ms },
+  run = function(c)
+    local cli = c:client { endpoints = (with_followers(c)) }
+    expect(cli:put("k", "v"))
+    for _, step in ipairs { { idle = 2*s, takes = 450*ms }, { idle = 0, takes = 170*ms } } do
+      sleep(step.idle)
+      local sent = now()
+      expect(cli:put("k", string.rep("x", 100000)))
+      expect(math.abs(now() - sent - step.takes) < 80*ms)
+    end
+  end,
 }

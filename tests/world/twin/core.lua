@@ -88,3 +88,38 @@ scenario "renewals wait behind one that was lost" {
     sleep(10*s)
   end,
 }
+
+scenario "TCP slows a client down where a full queue would break its connection" {
+  cluster = { members = 1 }, network = { queue = 16 },
+  run = function(c)
+    local cli, puts = c:client(), {}
+    expect(cli:put("k", "v"))
+    c[1]:pause()
+    for i = 1, 50 do puts[i] = cli:async("put", "k", tostring(i)) end
+    sleep(1*s)
+    c[1]:resume()
+    expect(#puts == 50)
+    for _, put in ipairs(puts) do expect(put:await()) end
+  end,
+}
+
+-- A new voter's wait is longer than 30 of these election timeouts.
+for _, is_awaited in ipairs { true, false } do
+  scenario("the deadlines allow for a new voter's wait, " .. (is_awaited and "in the script" or "at the end")) {
+    cluster = { members = 1, election = 50*ms, heartbeat = 5*ms },
+    run = function(c)
+      expect(c:client():put("k", "v"))
+      local m = assert(c:add_member { start = is_awaited })
+      if not is_awaited then c:start(m) end
+    end,
+  }
+end
+
+scenario "with datagrams, a new voter joins at once and the log grows on demand" {
+  cluster = { members = 1 }, network = { tcp = false },
+  run = function(c)
+    c:await_healthy()
+    expect(c:add_member { within = 1*s })
+    expect(c[1].disk_used < 1*MiB)
+  end,
+}
