@@ -214,16 +214,19 @@ scenario "snapshot: it replaces a longer log, and the member restarts" {
   end,
 }
 
+-- Only the snapshot's last write fails, and the log has room to record the snapshot.
 scenario "snapshot: the disk fills up while one is received" {
+  needs = { "model" },
   tags = { "snapshot", "full" }, seeds = 3,
-  cluster = { members = 3, snapshot_entries = 30, catchup_entries = 5 },
+  cluster = { members = 3, snapshot_entries = 30, catchup_entries = 5, preallocate = 64*KiB },
   network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local cli, victim = c:client { endpoints = c:leader() }, c:followers()[1]
     victim:crash()
-    for i = 1, 120 do expect(cli:put("k" .. i, string.rep("x", 50))) end
-    victim:disk { full = victim.disk_used + 2*KiB } -- The log has room for a few records, but the snapshot has none.
+    expect(cli:put("k", string.rep("x", 2*KiB)))
+    for _ = 1, 120 do expect(cli:delete("absent")) end
+    victim:disk { full = victim.disk_used + 5*KiB } -- The snapshot's first block of 4 KiB fits, but not its last.
     victim:restart()
     sleep(2*s)
     if victim.alive then victim:crash() end
