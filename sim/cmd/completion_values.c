@@ -3,7 +3,6 @@
 
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/init_examples.h"
-#include "sim/script/reference.h"
 #include "sim/script/script.h"
 #include "sim/world/faults/table.h"
 
@@ -70,7 +69,7 @@ void cmd_values_print_api_names(FILE *out)
     uint32_t count = 0;
     const struct script_api_line *calls = script_api(&count);
     for (uint32_t i = 0; i < count; i++) {
-        if (!script_reference_is_internal(calls[i].of, calls[i].name)) {
+        if (!calls[i].is_internal) {
             fprintf(out, " %s", calls[i].name);
         }
     }

@@ -17,7 +17,7 @@ static void print_rows(const struct script_api_line *lines, uint32_t count, cons
 {
     const char *of = "";
     for (const struct script_api_line *line = lines; line < lines + count; line++) {
-        if (script_reference_is_internal(line->of, line->name)) {
+        if (line->is_internal) {
             continue;
         }
         if (strcmp(of, line->of) != 0) {

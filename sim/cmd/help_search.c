@@ -6,7 +6,6 @@
 #include "sim/cmd/cmd.h"
 #include "sim/cmd/find.h"
 #include "sim/cmd/manual_pages.h"
-#include "sim/script/reference.h"
 #include "sim/script/script.h"
 
 #include <ctype.h>
@@ -103,7 +102,7 @@ static void add_api_line(sqlite3 *index, const struct script_api_line *line, str
     entry.body = entry.detail = line->text;
     entry.weight = 1;
     entry.exactness = exactness_of(line, topic);
-    if (entry.exactness != NOT_NAMED || !script_reference_is_internal(line->of, line->name)) {
+    if (entry.exactness != NOT_NAMED || !line->is_internal) {
         add_entry(index, entry);
     }
 }

@@ -16,41 +16,43 @@
 /* A text of api.def may end with one of these marks, which stands for a list from a table. */
 #define API_LIST_OF_CAPABILITIES "\1"
 #define API_LIST_OF_FAULTS "\2"
+/* This mark follows a row's text, and so continues the row's initialiser. */
+#define API_INTERNAL , .is_internal = true
 
 enum { LISTING_BYTES = 4096 };
 
 static struct script_api_line api_lines[] = {
-#define GLOBAL(name, written, text) {"", #name, written, text, NULL},
-#define VALUE(name, number, text) {"", #name, #name, text, NULL},
-#define RUN_VALUE(name, text) {"", #name, #name, text, NULL},
-#define CLUSTER(name, written, text) {"the cluster c", #name, written, text, NULL},
-#define CLUSTER_LUA(name, written, text) {"the cluster c", #name, written, text, NULL},
-#define MEMBER(name, written, text) {"a member m", #name, written, text, NULL},
-#define MEMBER_FIELD(name, text) {"a member m", #name, "m." #name, text, NULL},
-#define CLIENT(name, written, text) {"a client cli", #name, written, text, NULL},
-#define CLIENT_LUA(name, written, text) {"a client cli", #name, written, text, NULL},
-#define CLIENT_FIELD(name, text) {"a client cli", #name, "cli." #name, text, NULL},
-#define LEASE(name, written, text) {"a lease", #name, written, text, NULL},
-#define LEASE_FIELD(name, text) {"a lease", #name, "lease." #name, text, NULL},
-#define WATCH(name, written, text) {"a watch", #name, written, text, NULL},
-#define WATCH_FIELD(name, text) {"a watch", #name, "watch." #name, text, NULL},
-#define LOAD(name, written, text) {"a load", #name, written, text, NULL},
-#define LOAD_FIELD(name, text) {"a load", #name, "load." #name, text, NULL},
-#define HANDLE(name, written, text) {"a handle", #name, written, text, NULL},
-#define HANDLE_FIELD(name, text) {"a handle", #name, "handle." #name, text, NULL},
-#define BACKUP(name, written, text) {"a backup", #name, written, text, NULL},
-#define BACKUP_FIELD(name, text) {"a backup", #name, "backup." #name, text, NULL},
-#define DISCOVERY(name, written, text) {"the discovery service", #name, written, text, NULL},
-#define DISCOVERY_FIELD(name, text) {"the discovery service", #name, "discovery." #name, text, NULL},
-#define APP(name, written, text) {"an application a", #name, written, text, NULL},
-#define APP_FIELD(name, text) {"an application a", #name, "a." #name, text, NULL},
+#define GLOBAL(name, written, text) {"", #name, written, text, .type = NULL},
+#define VALUE(name, number, text) {"", #name, #name, text, .type = NULL},
+#define RUN_VALUE(name, text) {"", #name, #name, text, .type = NULL},
+#define CLUSTER(name, written, text) {"the cluster c", #name, written, text, .type = NULL},
+#define CLUSTER_LUA(name, written, text) {"the cluster c", #name, written, text, .type = NULL},
+#define MEMBER(name, written, text) {"a member m", #name, written, text, .type = NULL},
+#define MEMBER_FIELD(name, text) {"a member m", #name, "m." #name, text, .type = NULL},
+#define CLIENT(name, written, text) {"a client cli", #name, written, text, .type = NULL},
+#define CLIENT_LUA(name, written, text) {"a client cli", #name, written, text, .type = NULL},
+#define CLIENT_FIELD(name, text) {"a client cli", #name, "cli." #name, text, .type = NULL},
+#define LEASE(name, written, text) {"a lease", #name, written, text, .type = NULL},
+#define LEASE_FIELD(name, text) {"a lease", #name, "lease." #name, text, .type = NULL},
+#define WATCH(name, written, text) {"a watch", #name, written, text, .type = NULL},
+#define WATCH_FIELD(name, text) {"a watch", #name, "watch." #name, text, .type = NULL},
+#define LOAD(name, written, text) {"a load", #name, written, text, .type = NULL},
+#define LOAD_FIELD(name, text) {"a load", #name, "load." #name, text, .type = NULL},
+#define HANDLE(name, written, text) {"a handle", #name, written, text, .type = NULL},
+#define HANDLE_FIELD(name, text) {"a handle", #name, "handle." #name, text, .type = NULL},
+#define BACKUP(name, written, text) {"a backup", #name, written, text, .type = NULL},
+#define BACKUP_FIELD(name, text) {"a backup", #name, "backup." #name, text, .type = NULL},
+#define DISCOVERY(name, written, text) {"the discovery service", #name, written, text, .type = NULL},
+#define DISCOVERY_FIELD(name, text) {"the discovery service", #name, "discovery." #name, text, .type = NULL},
+#define APP(name, written, text) {"an application a", #name, written, text, .type = NULL},
+#define APP_FIELD(name, text) {"an application a", #name, "a." #name, text, .type = NULL},
 #include "sim/script/api.def"
 };
 
 enum { LINES = sizeof api_lines / sizeof api_lines[0] };
 
 static struct script_api_line option_lines[] = {
-#define API_OPTION(of, name, type, written, text) {#of, #name, written, text, type},
+#define API_OPTION(of, name, lua_type, written, text) {#of, #name, written, text, .type = (lua_type)},
 #include "sim/script/api.def"
 };
 

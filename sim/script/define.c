@@ -4,7 +4,6 @@
 #include "sim/script/define.h"
 
 #include "sim/base/compare.h"
-#include "sim/script/reference.h"
 #include "sim/script/script.h"
 
 #include <ctype.h>
@@ -309,7 +308,7 @@ static void print_options_type(const struct script_api_line *line, const char *c
 
 static void print_function(const struct script_api_line *line, const char *class, FILE *out)
 {
-    if (script_reference_is_internal(line->of, line->name)) {
+    if (line->is_internal) {
         return;
     }
     const char *type = answer_type(line);
@@ -390,7 +389,7 @@ static void print_options(FILE *out)
     const struct script_api_line *options = script_api_options(&count);
     const char *of = "";
     for (uint32_t i = 0; i < count; i++) {
-        if (script_reference_is_internal(options[i].of, options[i].name)) {
+        if (options[i].is_internal) {
             continue;
         }
         if (strcmp(options[i].of, of) != 0) {

@@ -35,35 +35,6 @@ static struct group find_group(const char *name)
     return group;
 }
 
-bool script_reference_is_internal(const char *of, const char *name)
-{
-    /* A part of `of`, and the names between spaces. NULL stands for all options of an internal call. */
-    static const char *const groups[][2] = {
-        {"",
-         " checker_runs choose_evenly choose_in_turn declare_param default_members fault_kinds has_known_bug"
-         " largest_value members_for_quorums not_tested param_used quantile random_fault recovery_step"
-         " requested_faults "},
-        {"cluster", " data_files declare kill_commands service tolerates turn "},
-        {"tolerates", NULL},
-        {"turn", NULL},
-        {"lease", " emulated "},
-        {"app", " command health is_test may_lack_tests ordered_events "},
-        {"hold_at", " all_lines passes "},
-    };
-
-    char word[64];
-    (void)snprintf(word, sizeof word, " %s ", name);
-    for (size_t slot = 0; slot < sizeof groups / sizeof groups[0]; slot++) {
-        const char *owner = groups[slot][0];
-        const char *names = groups[slot][1];
-        bool is_owner = owner[0] == '\0' ? of[0] == '\0' : strstr(of, owner) != NULL;
-        if (is_owner && (!names || strstr(names, word))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Whether some option has the type NAME_options. */
 bool script_reference_is_table(const char *name)
 {
@@ -170,8 +141,7 @@ static bool repeats_cluster_option(const struct script_api_line *option)
 
 static void print_text(const struct script_api_line *line, FILE *out)
 {
-    fprintf(out, ": %s%s\n", line->text,
-            script_reference_is_internal(line->of, line->name) ? " (internal)" : "");
+    fprintf(out, ": %s%s\n", line->text, line->is_internal ? " (internal)" : "");
 }
 
 static void print_option(const struct script_api_line *option, const char *indent, FILE *out)

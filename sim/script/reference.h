@@ -17,8 +17,4 @@ bool script_reference_is_table(const char *name);
 /* "a table: {every=, timeout=}", for an error about the option with that name; "a table" if its fields are not fixed. */
 void script_reference_describe_table(const char *name, char *out, size_t size);
 
-/* Whether only fuzzers and Faultline's own scripts use this name. Such a name works, but lists and completions for users
- * leave it out. `of` is as in a script_api_line, or the name of a class. */
-bool script_reference_is_internal(const char *of, const char *name);
-
 #endif

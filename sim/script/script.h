@@ -218,6 +218,7 @@ struct script_api_line {
     const char *written;
     const char *text;
     const char *type; /* Of an option, as define.h says; else NULL. */
+    bool is_internal; /* The name works, but lists and completions for users leave it out. */
 };
 const struct script_api_line *script_api(uint32_t *count);
 /* The options of tables, in the same manner. */

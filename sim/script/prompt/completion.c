@@ -5,7 +5,6 @@
 #include "sim/base/affixes.h"
 #include "sim/script/object.h"
 #include "sim/script/prompt/scope.h"
-#include "sim/script/reference.h"
 #include "sim/script/run/run.h"
 
 #include <ctype.h>
@@ -19,12 +18,26 @@ struct receiver {
     void *context;
 };
 
+/* `class` is "" for a global. */
+static bool is_internal_call(const char *class, const char *name)
+{
+    uint32_t count = 0;
+    const struct script_api_line *lines = script_api(&count);
+    for (const struct script_api_line *line = lines; line < lines + count; line++) {
+        bool is_of_class = class[0] == '\0' ? line->of[0] == '\0' : strstr(line->of, class) != NULL;
+        if (is_of_class && strcmp(line->name, name) == 0) {
+            return line->is_internal;
+        }
+    }
+    return false;
+}
+
 /* Pops the table. `of` is its class, "" for the globals, or NULL if it is the user's own. */
 static void add_keys(lua_State *lua, const char *of, struct receiver receiver)
 {
     for (lua_pushnil(lua); lua_next(lua, -2) != 0; lua_pop(lua, 1)) {
         const char *key = lua_type(lua, -2) == LUA_TSTRING ? lua_tostring(lua, -2) : NULL;
-        if (key && strcmp(key, SCRIPT_PROMPT_NAME) != 0 && !(of && script_reference_is_internal(of, key))) {
+        if (key && strcmp(key, SCRIPT_PROMPT_NAME) != 0 && !(of && is_internal_call(of, key))) {
             receiver.add(receiver.context, key);
         }
     }
@@ -128,7 +141,7 @@ static bool add_options(const char *function, struct receiver receiver)
     for (const struct script_api_line *option = options; option < options + count; option++) {
         const char *method = sim_after_prefix(option->of, "member_");
         bool is_of_function = strcmp(option->of, function) == 0 || (method && strcmp(method, function) == 0);
-        if (is_of_function && !script_reference_is_internal(option->of, option->name)) {
+        if (is_of_function && !option->is_internal) {
             receiver.add(receiver.context, option->name);
             has_any = true;
         }
