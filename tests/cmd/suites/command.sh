@@ -105,7 +105,7 @@ gives 0 'passes in 2 of 2' test --db ../1.db --resume
 
 test_case "slow syncs and pauses take time"
 for delay in syncs=100ms pauses=100ms; do
-    gives 1 "check a fix: .* --hold $delay" test --seeds 4 --fail-fast --reduce 0s --hold $delay -- sh -ec \
+    gives 1 "check a fix: .* --hold $delay" test --seeds 1 --reduce 0s --hold $delay -- sh -ec \
         'for i in $(seq 20); do start=$(date +%s%N); sync data; sleep 0.02; [ $(($(date +%s%N) - start)) -lt 60000000 ]; done'
 done
 

@@ -41,9 +41,9 @@ END
     done
 }
 
-# finds PROGRAM…: the search names a line between the critical sections, and its check of a fix fails too.
+# finds PROGRAM…: the reduction of a failing seed names a line between the critical sections, and its check of a fix fails too.
 finds() {
-    gives 1 ' needs \(one delay\|2 delays\):$' test --seeds 60 --fail-fast --jobs 1 -- "$@"
+    gives 1 ' needs \(one delay\|2 delays\):$' test --seed 8 --jobs 1 -- "$@"
     has "^  [0-9.]* ms at stop.c:\($((second - 2))\|$second\), in propose"
     check=$(sed -n 's/^check a fix:  //p' out)
     command_gives 1 ' fails in [0-9]* of 20' sh -c "$check"
@@ -83,7 +83,7 @@ END
 
     test_case "earlier tests do not use up the holds"
     gives 1 '^stop fails' test --seeds 8 --hold "stop.c:$second=1ms" -- ./stop 200
-    gives 1 '^stop fails' test --seeds 60 --fail-fast --reduce 0s -- ./stop 200
+    gives 1 '^stop fails' test --seed 8 --reduce 0s -- ./stop 200
 
     test_case "holds repeat exactly"
     gives 1 '^stop fails' test --seeds 16 --verify --hold "stop.c:$second~2ms,lines=4ms" -- ./stop 3

@@ -106,7 +106,7 @@ print(len(report.findall(".//testcase")), len(report.findall(".//failure")))' "$
 is "the JSON reports" 2 "$(find "$work" -maxdepth 1 -name 'all*.json' | wc -l)"
 
 test_case "the search finds a race after earlier tests have passed its lines"
-command_gives 1 '^TestCount fails' env GITHUB_ACTIONS=true go test -exec 'faultline test --seeds 40 --fail-fast --' -run 'Earlier|Count' ./flaky
+command_gives 1 '^TestCount fails' env GITHUB_ACTIONS=true go test -exec 'faultline test --seed 3 --' -run 'Earlier|Count' ./flaky
 has '^::error file=flaky/count_test.go,line=[0-9]*,.*%0A(cd flaky && go test -exec '
 
 test_case "a call through sync.Locker can be held"

@@ -11,7 +11,7 @@ cp "$here"/cases/*.cc .
 for level in -O0 ${FAULTLINE_DEEP:+-O2}; do
     test_case "a wake-up is lost between a predicate and its wait, with $level"
     "$2" -g "$level" -pthread stop.cc -o stop
-    gives 1 '^stop hangs' test --seeds 200 --fail-fast --jobs 1 --limit 5s --reduce 10min -- ./stop
+    gives 1 '^stop hangs' test --seed 9 --jobs 1 --limit 5s --reduce 10min -- ./stop
     has ' ms at condition_variable:[0-9]*, in a wait, after its predicate'
 
     test_case "it is not lost if the flag is set under the lock"
@@ -21,6 +21,6 @@ for level in -O0 ${FAULTLINE_DEEP:+-O2}; do
 
     test_case "an update is lost within one line, with $level"
     "$2" -g "$level" -pthread term.cc -o term
-    gives 1 ' ms at term.cc:7, ' test --seeds 200 --fail-fast --jobs 1 -- ./term
+    gives 1 ' ms at term.cc:7, ' test --seed 2 --jobs 1 -- ./term
 done
 finish

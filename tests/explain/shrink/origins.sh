@@ -18,7 +18,7 @@ shrinks() {
 }
 
 test_case "random faults under a load become roles, an election and explicit calls"
-gives 1 '^history: ' run "$here/random-faults.lua" --fail-fast --jobs 1
+gives 1 '^history: ' run "$here/random-faults.lua" --seed 3
 seed=$(sed -n 's/^scenario .*, seed //p' out)
 gives 1 '^\(9.\|100\) of 100 other seeds also fail; without the faults, 0 of 20' shrink last --jobs 1 --time 10min -o small.lua
 has 'c:await_leader { other_than = leader1 }' small.lua

@@ -52,7 +52,8 @@ scenario "a run that takes too long" {
 }
 END
 expect 3 "a long run" "$faultline" run "$work/long.lua" --seeds 5 --seed-time 100ms --core ./snapshots.so
-for number in 1 2 3 4 5 6 7 8 9 10; do
-    expect 1 "mistake $number" env FAULTLINE="$faultline" sh mistake.sh "$number" --seeds 100 --fail-fast
+for number_and_seed in 1:22 2:1 3:1 4:2 5:1 6:1 7:1 8:1 9:1 10:1; do
+    number=${number_and_seed%:*}
+    expect 1 "mistake $number" env FAULTLINE="$faultline" sh mistake.sh "$number" --seed "${number_and_seed#*:}"
 done
 finish

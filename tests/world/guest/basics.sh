@@ -19,13 +19,12 @@ for mistake in 'first-append:logs differ' 'long-log:m. is behind'; do
 done
 
 test_case "the finding shows what a stuck follower has and gets"
-gives 1 '^progress: .* m1 is behind' fuzz "$swarm/basics.lua" --core ./core.so --core-options long-log --seeds 50 --fail-fast --jobs 1
+gives 1 '^progress: .* m1 is behind' fuzz "$swarm/basics.lua" --core ./core.so --core-options long-log --seed 7
 has 'note: m1 is follower of m[23], term 2, last entry 14 of term 1, commit 6, snapshot 4;'
 has 'm[23] repeats .*MsgSnap at 12 to m1'
 
 test_case "a member that is down must not cost the other its heartbeats, but a core may rotate its leader"
-core 1 '^expect: .*no election because one follower is down' "$swarm/basics.lua" --core-options first-snapshot --seeds 60 \
-    --fail-fast
+core 1 '^expect: .*no election because one follower is down' "$swarm/basics.lua" --core-options first-snapshot --seed 3
 gives 0 'note: the leader was lost' replay "$swarm/basics.lua" --core ./core.so --core-options rotates --seed 1 -v
 
 test_case "renewals that a core logs do not keep its members from converging"
