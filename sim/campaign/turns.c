@@ -2,10 +2,10 @@
 #include "sim/campaign/turns.h"
 
 #include "sim/base/affixes.h"
-#include "sim/base/memory.h"
 #include "sim/campaign/night/retries.h"
 #include "sim/campaign/sharding.h"
 #include "sim/campaign/tags.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -104,11 +104,7 @@ void campaign_turns_complete_passes(struct campaign_plan *plan, const struct cam
         uint64_t first = 0;
         uint64_t count = campaign_turns_missing_seeds(unit, &first);
         if (count > 0) {
-            assert(!unit->retries);
-            unit->retries = sim_allocate(sizeof *unit->retries);
-            *unit->retries =
-                (struct campaign_retries){.fresh_first = unit->seed_first, .fresh_last = unit->seed_last};
-            campaign_retries_add(unit->retries, (struct campaign_span){first, first + count - 1, true});
+            campaign_unit_add_span(unit, (struct campaign_span){first, first + count - 1, true});
         }
     }
 }

@@ -93,7 +93,7 @@ void campaign_retries_free(struct campaign_retries *retries)
 
 /* --- the plan --- */
 
-static void add_span(struct campaign_unit *unit, struct campaign_span span)
+void campaign_unit_add_span(struct campaign_unit *unit, struct campaign_span span)
 {
     if (!unit->retries) {
         unit->retries = sim_allocate(sizeof *unit->retries);
@@ -110,7 +110,7 @@ static void add_further_ranges(struct campaign_plan *plan, const struct campaign
         bool has_own_seeds = unit->is_first_boot || unit->scenario->exhaust;
         for (uint32_t slot = 0; !has_own_seeds && slot < options->more_seed_count; slot++) {
             const struct campaign_seed_range *range = &options->more_seeds[slot];
-            add_span(unit, (struct campaign_span){range->first, range->last, true});
+            campaign_unit_add_span(unit, (struct campaign_span){range->first, range->last, true});
         }
     }
 }
@@ -135,7 +135,7 @@ static void maybe_add_entry(struct campaign_unit *unit, const struct campaign_re
 {
     struct campaign_span runs;
     if (campaign_remembered_runs(entry, unit->scenario, &runs)) {
-        add_span(unit, runs);
+        campaign_unit_add_span(unit, runs);
     }
 }
 

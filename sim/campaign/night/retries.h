@@ -33,6 +33,7 @@ uint64_t *campaign_retries_of_shard(const struct campaign_retries *retries, uint
 /* Accepts NULL. */
 void campaign_retries_free(struct campaign_retries *retries);
 
+void campaign_unit_add_span(struct campaign_unit *unit, struct campaign_span span);
 /* Call once, when the plan has all its units and seeds. `list` may be NULL. */
 void campaign_plan_add_retries(struct campaign_plan *plan, const struct campaign_plan_options *options,
                                const struct campaign_remembered_list *list);
