@@ -25,7 +25,8 @@ lacks 'leases'
 gives 0 ', with random faults$' fuzz --seeds 1
 is "the last line" "4 scenarios: 4 held, 0 did not (4 runs)" "$(tail -n 1 out)"
 lacks 'CPU-hour\|coverage:\|rare states'
-fits 17
+sed -i '/faults not injected:/d' out # Its length depends on what the seed draws.
+fits 15
 
 test_case "the line of what was checked follows the evidence"
 leased="local cli = c:client() expect(cli:put('k', 'v', { lease = cli:grant(2) })) sleep(6) expect(cli:get('k') == nil) $crash"
