@@ -90,6 +90,72 @@ episodes.late_founder = {
   end,
 }
 
+-- Only `--param episode` selects the next two episodes, since the paths have the same recoveries.
+
+---@param c faultline.cluster
+---@param voters faultline.member[]
+local function request_change(c, voters)
+  if #voters > 2 and offers("joint") and random(3) > 1 then
+    c:change_members { remove = { table.unpack(voters, 1, #kit.bare_quorum(c, shuffle(voters)) - 1) } }
+  elseif offers("change") then
+    c:add_member { start = false }
+  end
+end
+
+local TTL = 10*s -- A recovery lasts until the checkers have seen an inherited lease expire.
+local SYNC_TIME = 1*s -- A survivor keeps what it applied this long before a power loss.
+
+-- All members die in a change, and any one that is still a member is forced to continue alone.
+episodes.forced_restart = {
+  needs = "force", sizes = { 1, 1, 2, 3, 5 },
+  run = function(on)
+    local c, survivor, is_requesting = on.c, choose(on:voters()), true
+    on:patient_client(on.leader):grant(TTL)
+    sleep(SYNC_TIME)
+    at(choose { "after:sync", "after:apply ConfChange" }, { member = survivor, nth = 1 }, function()
+      if is_requesting then kit.kill(c:members { removed = true }) end
+    end)
+    spawn(function()
+      request_change(c, on:voters())
+      is_requesting = false
+    end)
+    while is_requesting do sleep(E) end
+
+    kit.kill(c:members { removed = true })
+    for _, m in ipairs(kit.others(c:members { removed = true }, survivor)) do m:wipe() end
+    expect(c:force_new_cluster(survivor), "the survivor forms a new cluster")
+    sleep(2 * TTL)
+    expect(#(on:patient_client(survivor):members() or {}) == 1, "the survivor serves alone")
+    return true
+  end,
+}
+
+-- An idle cluster is lost, and is rebuilt from any member or its backup. Nothing may be missing.
+episodes.recovery = {
+  needs = "force", sizes = { 1, 2, 3, 3, 5 },
+  run = function(on)
+    local c, source, client = on.c, choose(on:voters()), on:patient_client(on.leader)
+    local lease = assert(client:grant(TTL))
+    expect(client:put("leased", "v", { lease = lease }))
+    c:await_converged()
+    sleep(SYNC_TIME)
+
+    local backup = offers("backup") and random(2) == 1 and c:backup(source)
+    kit.kill(c:members { removed = true })
+    for _, m in ipairs(kit.others(c:members { removed = true }, source)) do m:wipe() end
+    if backup then expect(c:restore(backup)) else expect(c:force_new_cluster(source)) end
+
+    client = on:patient_client(c:await_leader())
+    local is_renewed = random(2) == 1
+    for _ = 1, 8 do
+      if is_renewed then client:lease(lease.id):keepalive() end
+      sleep(TTL / 4)
+    end
+    expect((client:get("leased") == "v") == is_renewed, "a recovered lease lasts as long as it is renewed")
+    return true
+  end,
+}
+
 -- Makes one change of membership, and updates `voters`.
 ---@param c faultline.cluster
 ---@param voters faultline.member[]

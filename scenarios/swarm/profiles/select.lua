@@ -25,7 +25,7 @@ local all = {}
 for _, subject in ipairs {
   require "profiles.alarms", require "profiles.bootstrap", require "profiles.disaster_recovery",
   require "profiles.lease_expiry", require "profiles.maintenance", require "profiles.misdirected_writes",
-  require "profiles.outage", require "profiles.slow_components",
+  require "profiles.operators", require "profiles.outage", require "profiles.slow_components",
 } do
   for name, profile in pairs(subject) do all[name] = profile end
 end

@@ -151,4 +151,47 @@ all.add_promote_remove = checked { changes = "change", is_whole = true, run = fu
   check(c:remove_member(fresh), "the new member is removed")
 end }
 
+-- Exercise the maintenance requests.
+all.maintenance_api = checked { is_by_name = true, needs = "model", run = function(_, c, _, m, check)
+  local cli = c:client { timeout = 5*s }
+  local revision = cli:put("service/upkeep", "x")
+  sleep(E) -- A backup contains only what its member has applied.
+  check(m:defrag(), "defragmentation succeeds")
+  local backup = c:backup(m)
+  check(backup and revision and backup.revision >= revision, "a backup includes earlier writes")
+  local done, err = cli:compact(revision or 1)
+  check(done or err.code == "compacted", "compaction succeeds") -- Automatic compaction may come first.
+  check(cli:alarms(), "alarms are listed")
+  local members = cli:members()
+  check(members and #members >= #kit.voters(c), "members are listed")
+end }
+
+-- An idle watch with `progress` must receive periodic notifications.
+all.watch_progress_api = checked { is_by_name = true, run = function(swarm, c, _, m, check)
+  local cli = c:client { endpoints = m, timeout = 5*s }
+  local watch = cli:watch("service/nothing", { progress = true })
+  local revision = cli:put("service/other", "x")
+  sleep(2 * swarm.world.cluster.progress_notify + 1*s)
+  check(not watch or not revision or watch.revision >= revision, "an idle watch gets progress notifications")
+  if watch then watch:cancel() end
+end }
+
+-- All follower disks stall, so nothing commits. The `reply` checker verifies that every request still gets a
+-- response by its deadline.
+all.request_deadlines = { is_by_name = true, is_quiet = true, run = function(_, c, leader)
+  local cli, length = c:client { endpoints = leader, timeout = 1*min }, 14*s + 7 * E
+  local lease = cli:grant(math.ceil(E))
+  for _, m in ipairs(c:members()) do
+    if m ~= leader and m.alive then m:disk { stall = length + E + 2*s } end
+  end
+  sleep(E + 2*s) -- The lease is now overdue but cannot be revoked.
+  for _, call in ipairs { "keepalive", "ttl", "revoke" } do
+    if lease then spawn(function() lease[call](lease) end) end
+  end
+  for _, call in ipairs { { "put", "frozen", "x" }, { "get", "frozen" }, { "grant", 60 }, { "members" } } do
+    cli:async(table.unpack(call))
+  end
+  sleep(length)
+end }
+
 return all

@@ -175,4 +175,21 @@ all.forwarded_requests = { voters = 3, is_whole = true, is_quiet = true, run = f
   end
 end }
 
+-- Requests issued during an election must complete under the next leader.
+all.requests_during_election = { is_by_name = true, voters = 3, is_whole = true, is_quiet = true }
+function all.requests_during_election.run(_, c, leader, m)
+  local cli = c:client { endpoints = m, timeout = 20*s + 20 * E }
+  cli:get("between", { serializable = true }) -- Establish the connection.
+  kit.crash { leader }
+  local latest = now() + 10 * E + 10*s
+  while m.leader == leader and now() < latest do sleep(1*ms) end
+
+  local asked, put, grant = now(), cli:async("put", "between", "x"), cli:async("grant", 60)
+  local new = c:await_leader { within = 30 * E + 10*s }
+  local is_soon, term = now() - asked < 3*s, new.term
+  sleep(2*s + E)
+  local is_stable = is_soon and kit.leads(new, term) and m.alive and m.role ~= "learner" and m.term == term
+  expect(put.done and put.value and grant.done and grant.value or not is_stable, "queued requests complete")
+end
+
 return all

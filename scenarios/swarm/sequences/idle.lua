@@ -165,4 +165,32 @@ all.memory_leaks = { is_quiet = true, applies = setup.writes_to_compact, run = f
   end
 end }
 
+-- Every member must report the current leader and its own progress.
+all.idle_status = { is_by_name = true, is_quiet = true, run = function(_, c, leader)
+  local writer, term = c:client { endpoints = leader, timeout = 5*s }, leader.term
+  local revision = writer:put("habit", "seen")
+  sleep(E)
+  for _, m in ipairs(c:members { removed = true }) do
+    local status = m.alive and m.member_id and c:client { endpoints = m, timeout = 5*s }:status(m)
+    if status and revision and kit.leads(leader, term) and m.term == term and m.applied >= leader.commit then
+      expect(status.member_id == m.member_id and status.cluster_id == m.cluster_id, "status reports the member's ids")
+      expect(status.leader == leader.member_id and status.term == term, "status reports the leader and term")
+      expect(status.revision >= revision and status.applied <= m.applied, "status reports the member's progress")
+    end
+  end
+end }
+
+---@type fun(swarm: swarm.state): number?
+local function compact_period(swarm) return swarm.world.cluster.compact_period end
+
+-- Periodic compaction must run without further writes.
+all.idle_compaction = { is_by_name = true, is_quiet = true, applies = compact_period, run = function(swarm, c, leader)
+  local cli, term = c:client { timeout = 5*s }, leader.term
+  local revision = cli:put("habit", "old")
+  cli:put("habit", "new")
+  sleep(3 * compact_period(swarm) + 2 * E)
+  local value = revision and cli:get("habit", { rev = revision })
+  expect(value ~= "old" or not kit.leads(leader, term), "old revisions are compacted automatically")
+end }
+
 return all

@@ -171,4 +171,27 @@ all.mixed_ttls = { is_quiet = true, run = function(_, c, leader, m)
   end
 end }
 
+-- Abandoned leases expire while the leader is repeatedly isolated.
+all.expiry_under_flapping_leader = { is_by_name = true, run = function(_, c)
+  local cli = c:client { timeout = 2*s }
+  for _ = 1, 6 do cli:grant(random(2, 6)) end
+  for _ = 1, 12 do
+    sleep(random() * E)
+    local leader = c:leader()
+    if leader then c:isolate(leader) end
+    sleep(random() * 0.6 * E)
+    c:heal()
+  end
+
+  -- Slow apply makes the leader's confirmation time out, so it must find the expired leases again.
+  for _ = 1, 6 do cli:grant(random(2, 6)) end
+  local leader = c:leader()
+  if leader then
+    leader:slow(1000000, "apply")
+    sleep(15*s)
+    leader:slow(1, "apply")
+  end
+  sleep(20*s)
+end }
+
 return all

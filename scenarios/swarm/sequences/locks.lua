@@ -191,4 +191,29 @@ all.lock_across_compaction = { is_quiet = true, run = function(_, c, leader, m)
   end
 end }
 
+-- Two attempts share a lease, and the first times out as the lock is released. The second must keep its place.
+all.overlapping_lock_attempts = { is_by_name = true, run = function(_, c)
+  local holder, waiter, third = c:client { timeout = 3*s }, c:client { timeout = 3*s }, c:client { timeout = 3*s }
+  local held, lease = holder:lock("door", { within = 5*s }), waiter:grant(60)
+  if not held or not lease then return end
+  local again, why, waited
+  spawn(function() local _ = waiter:lock("door", { lease = lease, within = 2*s }) end)
+  sleep(1*s)
+  spawn(function()
+    local began = now()
+    again, why = waiter:lock("door", { lease = lease, within = 20*s })
+    waited = now() - began
+  end)
+  sleep(0.7*s)
+  local queue = third:range("door/", "door0") -- A waiter's value has one mark per attempt.
+  local waits = queue and #queue == 2 and #queue[1].value ~= #queue[2].value
+  sleep(random(0.1, 0.4))
+  holder:unlock(held)
+  local other = third:lock("door", { within = 3*s })
+  -- A corrupt frame or a request timeout also ends the attempt.
+  local is_cut_off = why and (why.code == "unavailable" or why.code == "timeout" and waited < 20*s)
+  expect(again or not other or not waits or is_cut_off, "the first waiter acquires the lock")
+  sleep(2*s)
+end }
+
 return all

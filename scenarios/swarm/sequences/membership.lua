@@ -168,22 +168,27 @@ all.shrinking_quorum = { changes = "change", run = function(swarm, c, leader, m)
   swarm:resume()
 end }
 
--- Adding a wiped member without removing it first must fail, because its address is in use.
-all.duplicate_address = { changes = "model", voters = 3, is_whole = true, moves = 1, run = function(swarm, c, _, m)
-  m:crash()
-  m:wipe()
-  sleep(7*s + E)
-  expect(not c:add_member { on = m, start = false, within = 5*s }, "a duplicate address is rejected")
+-- Returns a machine to its address under a new id, once or twice.
+---@type fun(swarm: swarm.state, m: faultline.member)
+local function add_again(swarm, m)
+  local c, within = swarm.c, { within = 30 * E + 60*s }
   swarm:clean_network() -- Message loss could fail the health check for adding members.
-
-  local within = { within = 30 * E + 60*s }
-  for _ = 1, random(2) do -- The machine returns at the same address, under a new id.
+  for _ = 1, random(2) do
     setup.remove_member(c, m)
     eventually(function() return not m.alive end, within)
     m:wipe()
     eventually(function() return m.alive or (c:add_member { on = m, within = 10*s }) end, within)
   end
   swarm:set_network(swarm.world.network)
+end
+
+-- Adding a wiped member without removing it first must fail, because its address is in use.
+all.duplicate_address = { changes = "model", voters = 3, is_whole = true, moves = 1, run = function(swarm, c, _, m)
+  m:crash()
+  m:wipe()
+  sleep(7*s + E)
+  expect(not c:add_member { on = m, start = false, within = 5*s }, "a duplicate address is rejected")
+  add_again(swarm, m)
 end }
 
 -- Promote the members again, after waiting for any unanswered demotion to take effect.
@@ -240,5 +245,71 @@ all.demotion_by_snapshot = { changes = "joint", voters = 3, is_whole = true, run
   eventually(function() return not m.alive or m.applied >= index end, { within = 30*s + 30 * E, every = 100*ms })
   promote_again(swarm, { m })
 end }
+
+-- Replace a dead member, on the same machine or a new one.
+all.replace_dead_member = { is_by_name = true, changes = "change", voters = 3, moves = 1 }
+function all.replace_dead_member.applies(swarm) return #kit.running(swarm.c) == #swarm.c:members() end
+function all.replace_dead_member.run(swarm, c, _, m)
+  m:crash()
+  sleep(2 * E)
+  if offers("model") and random(2) == 1 then return add_again(swarm, m) end
+  setup.remove_member(c, m)
+  c:add_member {}
+end
+
+-- A re-added machine asks for its id from a member that missed its removal.
+all.reused_address = { is_by_name = true, changes = "model", voters = 4, moves = 1, run = function(_, c, leader, m)
+  local late = choose(kit.others(kit.voters(c), leader, m))
+  c:isolate(late)
+  if not c:remove_member(m) then return end
+
+  eventually(function() return not m.alive end, setup.patience())
+  m:wipe()
+  c:heal()
+  for _, other in ipairs(kit.others(c:members { removed = true }, m, late)) do
+    c:cut(other, late)
+    c:cut(late, other)
+  end
+  c:add_member { on = m }
+end }
+
+-- The old majority is partitioned as a joint change begins; neither configuration may decide alone.
+all.partitioned_joint_change = { is_by_name = true, changes = "joint", moves = 1 }
+function all.partitioned_joint_change.applies(swarm) return #kit.voters(swarm.c) == 3 end
+function all.partitioned_joint_change.run(swarm, c, leader)
+  local old = kit.others(kit.voters(c), leader)
+  local fresh = c:change_members { learners = 2 }
+  if not fresh then return false end
+  sleep(3 * E)
+
+  local is_over, is_together = false, random(3) > 1
+  at("after:apply ConfChange", { member = leader }, function()
+    -- Without the leader, the remaining members could never finish the change (core/member/README.md §2.9).
+    if is_over or leader.role ~= "leader" then return end
+    is_over = true
+    if is_together then -- The old voters may hold an election before they apply the joint configuration.
+      for _, m in ipairs(old) do m:slow(choose { 1000, 10000, 100000 }, "apply") end
+      leader:stall { timer = random(3.0, 8.0) * E } -- Keep the leader from stepping down.
+      c:partition({ leader, table.unpack(fresh) }, old)
+    else
+      for _, m in ipairs(old) do c:isolate(m) end
+    end
+  end)
+
+  local writes = c:load { clients = 2, rate = 50, mix = { put = 1 }, keys = 1, endpoints = old }
+  local reads = c:load { clients = 2, rate = 50, mix = { get = 1 }, keys = 1, endpoints = { leader } }
+  setup.command(swarm, function()
+    c:change_members { promote = fresh, remove = is_together and old or { old[1] } }
+  end)
+  sleep(random(2.0, 8.0) * E)
+  is_over = true
+  writes:stop()
+  reads:stop()
+
+  if random(2) == 1 then kit.crash { leader } end
+  sleep(random(1.0, 6.0) * E)
+  for _, m in ipairs(old) do m:slow(1, "apply") end
+  kit.revive(c:members())
+end
 
 return all

@@ -198,4 +198,63 @@ all.repeated_power_loss = { voters = 3, is_portable = true, run = function(swarm
   expect(m.alive or m.exit == "removed", "the member recovers from every power loss")
 end }
 
+-- A member must not campaign while its snapshot, and so its configuration, is not yet durable.
+all.stalled_snapshot_install = { is_by_name = true, applies = setup.writes_to_compact, run = function(swarm, c, _, m)
+  local is_over = false
+  c:isolate(m)
+  setup.write(c, kit.others(kit.voters(c), m), setup.writes_to_compact(swarm))
+  at("after:receive SnapshotChunk", { member = m }, function()
+    if is_over then return end
+    is_over = true
+    m:disk { stall = 5 * E }
+    kit.crash(kit.others(c:members { removed = true }, m))
+  end)
+  c:heal()
+  sleep(6 * E)
+  is_over = true
+  kit.revive(c:members { removed = true })
+end }
+
+-- `lost` marks requests that may go unanswered after a leader change or a snapshot.
+local single_requests = {
+  { lost = false, "get", "drill/1" }, { lost = false, "members" },
+  { lost = true, "put", "drill/1", "alone" }, { lost = true, "grant", 60 },
+}
+
+-- A rejoining member gets one request in an idle cluster, so no later traffic can hide a missed wakeup.
+all.single_request = { is_by_name = true, is_quiet = true, run = function(swarm, c, _, m)
+  local count = setup.writes_to_compact(swarm)
+  count = count and random(3) > 1 and 2 * count or random(3) -- Enough for a snapshot, or a few entries.
+  local cli, call, away = c:client { endpoints = m, timeout = 20*s + 20 * E }, choose(single_requests), random(4)
+  cli:get("drill/1", { serializable = true }) -- Establish the connection.
+  if not m.alive then away = 0 -- The member was shutting down.
+  elseif away == 1 then m:crash()
+  elseif away == 2 then m:pause()
+  elseif away == 3 then m:slow(100000, "apply")
+  else c:partition({ m }, kit.others(c:members { removed = true }, m)) end
+  setup.write(c, kit.others(kit.voters(c), m), count)
+  sleep(random() * 3 * E)
+
+  local is_sent = false
+  at("receive MsgSnap", { member = m }, function() is_sent = true end)
+  local is_early, term, asked, try = away > 2 and not call.lost and random(2) == 1, m.term, now(), nil
+  if is_early then
+    try = cli:async(table.unpack(call))
+    sleep(random() * E / 10)
+  end
+  c:heal()
+  kit.revive { m }
+  if m.paused then m:resume() end
+  m:slow(1, "apply")
+  if not is_early then
+    if random(2) == 1 then sleep(random() * E) end
+    term, asked, try = m.term, now(), cli:async(table.unpack(call))
+  end
+
+  local result, err = try:await()
+  local is_lost = call.lost and (m.term ~= term or is_sent) or not m.alive
+  local has_timed_out = result == false and err.code == "timeout"
+  expect(not has_timed_out or now() - asked < 5*s or is_lost, "a lone request gets a response")
+end }
+
 return all

@@ -14,6 +14,7 @@ local setup = require "sequences.setup"
 ---@field moves? integer so many members that clients know may leave or move
 ---@field applies? fun(swarm: swarm.state): any
 ---@field is_quiet? boolean the load and the faults of the network pause
+---@field is_by_name? boolean only `--param sequence` selects it, since other cases find every mistake known to need it
 ---@field is_portable? boolean it asserts nothing about etcd's timing or features, nor that three members can lose one
 ---@field run fun(swarm: swarm.state, c: faultline.cluster, leader: faultline.member, m: faultline.member): any `m` is a
 ---random follower. The result is false if the sequence has found that it does not apply
@@ -35,6 +36,9 @@ end
 if not offers("etcd") then all = portable end
 
 local given = declare_param("sequence", { values = choices.keys(all, "any") }) -- Some seed must run it.
+for _, name in ipairs(choices.keys(all)) do
+  if all[name].is_by_name and name ~= given then all[name] = nil end
+end
 
 -- Call it at the start of a run, and again once the sequence has run.
 ---@param has_run boolean

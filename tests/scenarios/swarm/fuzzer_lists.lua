@@ -43,10 +43,13 @@ for key, profile in pairs(require "profiles.select") do
 end
 
 for _, subject in ipairs { "api", "elections", "idle", "leases", "locks", "membership", "quorums", "recovery" } do
-  local list = {}
-  for key in pairs(require("sequences." .. subject)) do list[#list + 1] = key end
-  table.sort(list)
-  row("core sequences", subject, quoted(list))
+  local drawn, by_name = {}, {}
+  for key, sequence in pairs(require("sequences." .. subject)) do
+    table.insert(sequence.is_by_name and by_name or drawn, key)
+  end
+  table.sort(drawn)
+  table.sort(by_name)
+  row("core sequences", subject, quoted(drawn) .. (#by_name > 0 and "; only by name: " .. quoted(by_name) or ""))
 end
 
 scenario "lists" { tags = { "swarm" }, seeds = 1, run = function(c)
