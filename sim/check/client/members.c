@@ -35,6 +35,7 @@ struct seen_change {
 struct seen_listing {
     const struct seen_cluster *cluster;
     struct listed member;
+    uint64_t stamp; /* Of the last request that had been sent by then. */
     bool is_initial;
     bool is_original; /* No change of it had been sent by then. */
 };
@@ -234,18 +235,27 @@ static void require_change(const struct list *list, enum wire_change_kind kind, 
     }
 }
 
+/* The first list stands for the initial members, but a removal may have preceded it. A stale list then still has that member. */
+static bool may_precede_first_list(const struct list *list, raft_id id)
+{
+    const struct seen_change *removal = find_change(list->clients, WIRE_CHANGE_REMOVE, id, NULL, false);
+    bool is_of_cluster = removal && (!removal->cluster || removal->cluster == list->cluster);
+    return is_of_cluster && removal->sent <= find_listing(list, RAFT_NONE)->stamp;
+}
+
 static void add_listing(const struct list *list, const struct listed *member, bool is_first_list)
 {
     struct check_clients *clients = list->clients;
     bool is_moved = may_have(clients, WIRE_CHANGE_UPDATE, member->id);
     const struct seen_change *addition =
         find_change(clients, WIRE_CHANGE_ADD, member->id, is_moved ? NULL : member->url, false);
-    if (!is_first_list) {
+    if (!is_first_list && !may_precede_first_list(list, member->id)) {
         require_change(list, WIRE_CHANGE_ADD, member, is_moved ? NULL : member->url);
     }
     *CHECK_PUSH(clients->listings) =
         (struct seen_listing){.cluster = list->cluster,
                               .member = *member,
+                              .stamp = clients->stamp,
                               .is_initial = !addition,
                               .is_original = !is_moved &&
                                              !may_have(clients, WIRE_CHANGE_PROMOTE, member->id) &&

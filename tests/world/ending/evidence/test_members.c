@@ -85,6 +85,24 @@ Test(verdicts_members, members_neither_appear_nor_vanish_by_themselves)
     box_expect(CHECK_CONFIGURATION, "unrequested removal");
 }
 
+Test(verdicts_members, stale_list_may_have_a_member_that_was_removed_before_the_first_list)
+{
+    reply_with(change(WIRE_MEMBER_REMOVE, 3, "", false), "1a 2b");
+    list(2, "1a 2b 3C");
+    box_expect_silence();
+
+    box_open();
+    reply_with(change(WIRE_MEMBER_REMOVE, 3, "", false), "1a 2b");
+    list(2, "1a 2b 4d");
+    box_expect(CHECK_CONFIGURATION, "unrequested addition");
+
+    box_open();
+    list(1, "1a 2b");
+    (void)change(WIRE_MEMBER_REMOVE, 3, "", false);
+    list(2, "1a 2b 3C");
+    box_expect(CHECK_CONFIGURATION, "unrequested addition");
+}
+
 Test(verdicts_members, acknowledged_changes_survive)
 {
     static const char *const finals[] = {"1d 2b 3c", "1a 3c", "1d", "1d 3C"};
