@@ -50,14 +50,14 @@ end
 ---@param c faultline.cluster
 ---@param backup faultline.backup
 local function restore_damaged(c, backup)
-  local before = #c:members()
+  local before = #c:members { removed = true } -- A removal may still be in flight.
   for _ = 1, random(2) do
     local bad = backup:copy()
     if random(2) == 1 then bad:flip(random(backup.size) - 1) else bad:truncate(random(backup.size) - 1) end
     local done, err = c:restore(bad)
     expect(not done and (err.code == "backup is damaged" or err.code == "not a backup"), "a damaged backup is rejected")
   end
-  expect(#c:members() == before, "a rejected restore adds no members")
+  expect(#c:members { removed = true } == before, "a rejected restore adds no members")
 end
 
 -- Cut the power in the middle of a membership change.
