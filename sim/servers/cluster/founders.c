@@ -258,9 +258,8 @@ static const char *read_founder(const struct etcd_file *file, struct etcd_founde
 
 static bool check_values(struct etcd_file *file, struct cluster_urls *scratch)
 {
-    static const char *const with_urls[] = {"listen-peer-urls",      "listen-client-urls",
-                                            "advertise-client-urls", "initial-advertise-peer-urls",
-                                            "initial-cluster",       NULL};
+    static const char *const with_urls[] = {"listen-*-urls", "advertise-client-urls",
+                                            "initial-advertise-peer-urls", "initial-cluster", NULL};
     static const char *const states[] = {"new", "existing", NULL};
     for (const struct etcd_setting *setting = file->settings; setting < file->settings + file->count;
          setting++) {

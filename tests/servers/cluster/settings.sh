@@ -108,7 +108,8 @@ gives 2 'short.sh:1: etcd would refuse' run --cluster short.sh --seeds 1 --filte
 
 test_case "a value that etcd refuses is named with its own line of a unit"
 for flag in auto-compaction-retention=1d auto-compaction-mode=daily pre-vote=yes 'pre-vote true' \
-    backend-batch-interval=100 experimental-compaction-batch-limit=1k; do
+    backend-batch-interval=100 experimental-compaction-batch-limit=1k log-level=warning tls-min-version=1.2 \
+    listen-metrics-urls=127.0.0.1:2381; do
     printf '[Service]\nExecStart=/usr/bin/etcd \\\n# --%s \\\n  --%s \\\n  --name=a\n' "$flag" "$flag" >value.service
     gives 1 "value.service:4: ${flag%%[ =]*}: etcd takes only" run --cluster value.service --seeds 1 --filter 'follower crashes'
 done

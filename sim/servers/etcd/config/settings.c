@@ -32,7 +32,7 @@ static bool exceeds_peer_timeout(const char *value)
     return sim_duration_parse(value, SIM_DURATION_GO, &timeout_ns) && timeout_ns > UINT64_C(5000000000);
 }
 
-enum type { TEXT, SWITCH, SIGNED, UNSIGNED, MILLISECONDS, DURATION, MODE, RETENTION };
+enum type { TEXT, SWITCH, SIGNED, UNSIGNED, MILLISECONDS, DURATION, MODE, RETENTION, TLS_VERSION, LOG_LEVEL };
 
 static const struct row {
     const char *pattern;
@@ -108,9 +108,21 @@ static bool is_duration(const struct etcd_setting *setting)
     return has_unit || (is_yaml && is_whole_number(setting, LLONG_MIN));
 }
 
+/* etcd's logging library takes them in any case. */
+static bool is_log_level(const char *value)
+{
+    static const char *const levels[] = {"debug", "info", "warn", "error", "dpanic", "panic", "fatal"};
+    bool is_found = false;
+    for (size_t i = 0; i < sizeof levels / sizeof levels[0]; i++) {
+        is_found |= strcasecmp(value, levels[i]) == 0;
+    }
+    return is_found;
+}
+
 static bool has_type(const struct etcd_setting *setting, enum type type)
 {
     static const char *const modes[] = {"periodic", "revision", NULL};
+    static const char *const versions[] = {"TLS1.[23]", NULL};
     switch (type) {
     case SWITCH:
         return is_switch(setting);
@@ -124,6 +136,10 @@ static bool has_type(const struct etcd_setting *setting, enum type type)
         return is_duration(setting);
     case MODE:
         return etcd_name_matches(setting->value, modes);
+    case TLS_VERSION:
+        return etcd_name_matches(setting->value, versions);
+    case LOG_LEVEL:
+        return is_log_level(setting->value);
     case RETENTION:
         return setting->value[strspn(setting->value, "0123456789")] == '\0' || is_go_duration(setting->value);
     case TEXT:
@@ -141,6 +157,8 @@ const char *etcd_expected_value(const struct etcd_setting *setting)
         [MILLISECONDS] = "a whole number of milliseconds",
         [DURATION] = "a duration in h, m, s or ms",
         [MODE] = "periodic or revision",
+        [TLS_VERSION] = "TLS1.2 or TLS1.3",
+        [LOG_LEVEL] = "debug, info, warn, error, panic or fatal",
         [RETENTION] = "a whole number, or a duration in h, m or s",
     };
     const struct row *row = row_of(setting->name);

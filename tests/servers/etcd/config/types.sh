@@ -27,7 +27,7 @@ core_refuses() {
 # URLs and lists of choices have their own rules, and etcd checks the values of the rest only after it has parsed them.
 "$etcd" --help 2>&1 | sed -n 's/^ *--\([a-z0-9-]*\) .*/\1/p' |
     grep -v -e '-urls$' -e '^cors$' -e '^proxy' -e '^discovery' -e 'tracing' -e '-state$' -e '^auto-compaction' -e '^v2-' -e '^debug$' \
-        -e '^config-file$' -e '^heartbeat-interval$' -e '^election-timeout$' | sort -u >flags
+        -e '^log-level$' -e '^tls-' -e '^config-file$' -e '^heartbeat-interval$' -e '^election-timeout$' | sort -u >flags
 draws=60
 [ "${FAULTLINE_DEEP:-}" != 1 ] || draws=1000
 python3 - "${FAULTLINE_LAW_SEED:-1}" $draws >cases <<'END'
