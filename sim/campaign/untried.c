@@ -170,7 +170,10 @@ static void add_entry(struct untried_list *list, const struct inventory_entry *e
 
     if (list->has_own_steps) {
         bool is_fault = entry->group == INVENTORY_FAULT && cell.rule != INVENTORY_NEEDS;
-        if (is_fault && (sim_fault_row(entry->kind)->users & SIM_BY_NEMESIS)) {
+        bool is_offered_fault = is_fault && (sim_fault_row(entry->kind)->users & SIM_BY_NEMESIS);
+        if (is_offered_fault && was_seen) {
+            add_for_seeds(list, CAMPAIGN_OF_INVENTORY, name);
+        } else if (is_offered_fault) {
             add_untried(list, item, name, "pass --faults");
         }
     } else if (list->is_native && needs_simulation(entry)) {

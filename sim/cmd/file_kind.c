@@ -18,7 +18,7 @@ enum { HEAD_BYTES = 1 << 16, BOLT_MAGIC_OFFSET = 16 };
 /* Each applies to single lines. */
 #define SAMPLE_LINE "^(# (HELP|TYPE) [a-z_]+ |etcd_[a-z0-9_]+(\\{.*\\})? +[0-9])"
 #define RETURN_LINE "^([^#:]*[ \t;)}])?return([ \t{(]|$)"
-#define SCENARIO_LINE "^[ \t]*(scenario|experiment)[ \t(\"']"
+#define SCENARIO_LINE "^[ \t]*(scenario|experiment|fuzzer)[ \t(\"']"
 #define DESCRIPTION_LINE "(^|[ \t{,])(cluster|sites|network|disk|data|metrics|load|objectives) *="
 #define DRIVER_LINE                                                                                          \
     "(^|[ \t{,.])start *= *function|(^|[ \t{,.])put *= *[\"'[]+[A-Z]* *:[0-9]|^function [a-z_]+\\.start\\("

@@ -60,6 +60,11 @@ static const struct script_key scenario_keys[] = {
 
 enum { SCENARIO_KEYS = COUNT(scenario_keys) - 2, EXPERIMENT_KEYS = COUNT(scenario_keys) };
 
+const char *script_scenario_field(size_t slot)
+{
+    return slot < SCENARIO_KEYS ? scenario_keys[slot].name : NULL;
+}
+
 const char *script_keep(struct base_arena *arena, const char *text)
 {
     size_t size = text ? strlen(text) + 1 : 0;

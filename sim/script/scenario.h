@@ -11,6 +11,9 @@
 void script_scenario_read(lua_State *lua, bool is_experiment, struct base_arena *arena,
                           struct script_scenario *out);
 
+/* The name of one of a scenario's keys; NULL after the last. */
+const char *script_scenario_field(size_t slot);
+
 /* --- its parts, in files of their own --- */
 
 /* A copy that lives as long as the file; NULL stays NULL. */

@@ -2,9 +2,11 @@
 #include "sim/script/faults/fuzzer.h"
 
 #include "sim/script/arguments.h"
+#include "sim/script/inventory/tried.h"
 #include "sim/script/modules.h"
 #include "sim/script/run/inputs.h"
 #include "sim/script/run/run.h"
+#include "sim/script/scenario.h"
 #include "sim/script/state.h"
 #include "sim/script/value.h"
 
@@ -39,11 +41,27 @@ static int skip_invariant(lua_State *lua)
     return 0;
 }
 
+/* native.announce_fault(kind): other seeds may draw it. */
+static int announce_fault(lua_State *lua)
+{
+    inventory_count(script_run_check(lua, call)->world, lua_tostring(lua, 1), false);
+    return 0;
+}
+
+/* native.scenario_field(n): the name of a scenario's nth field, or nil. */
+static int get_scenario_field(lua_State *lua)
+{
+    lua_pushstring(lua, script_scenario_field((size_t)lua_tointeger(lua, 1) - 1));
+    return 1;
+}
+
 /* The name is the upvalue. */
 static int declare(lua_State *lua)
 {
-    static const luaL_Reg native[] = {{"assertion_count", get_assertion_count},
+    static const luaL_Reg native[] = {{"announce_fault", announce_fault},
+                                      {"assertion_count", get_assertion_count},
                                       {"count_invariant", count_invariant},
+                                      {"scenario_field", get_scenario_field},
                                       {"skip_invariant", skip_invariant},
                                       {"wrong", wrong},
                                       {NULL, NULL}};

@@ -127,7 +127,10 @@ local function draw_faults(c)
   local tolerated = {}
   for _, kind in ipairs(FAULTS) do
     local applies = c:tolerates(kind) and #c >= fault_kinds()[kind].members
-    if applies then table.insert(tolerated, kind) end
+    if applies then
+      table.insert(tolerated, kind)
+      native.announce_fault(kind)
+    end
     if choose_evenly("fault " .. kind, { true, false }) and applies then table.insert(kinds, kind) end
   end
   if #kinds == 0 and #tolerated > 0 then kinds[1] = choose(tolerated) end
@@ -176,6 +179,9 @@ end
 local function check_invariant(name, row, run)
   local assertion_count = native.assertion_count()
   local results = table.pack(row.act(run))
+  if type(results[1]) == "number" then -- In Lua, even 0 is true.
+    native.wrong(results[1], ("the result of the invariant \"%s\""):format(name), "a condition, such as count == 0")
+  end
   if results.n > 0 then expect(results[1], name) end
   if native.assertion_count() > assertion_count then native.count_invariant(name, true) end
 end
@@ -203,15 +209,32 @@ end
 ---@param c faultline.cluster
 ---@return table run what the author's functions share
 local function new_run(c)
-  local clients = {}
-  local function client(m)
+  local run, clients = { c = c }, {}
+  function run.client(m)
+    if m == run then error("found run:client(m), expected run.client(m), with a dot", 2) end
     clients[m] = clients[m] or c:client { endpoints = m, timeout = 3 * E, reconnect = E }
     return clients[m]
   end
-  return { c = c, client = client }
+  return run
 end
 
 local OWN_FIELDS = { options = true, setup = true, steps = true, cases = true, invariants = true }
+
+---@param given table
+local function check_fields(given)
+  local is_known, names = {}, {}
+  for field in pairs(OWN_FIELDS) do table.insert(names, field) end
+  local place = 1
+  while native.scenario_field(place) do
+    if native.scenario_field(place) ~= "run" then table.insert(names, native.scenario_field(place)) end
+    place = place + 1
+  end
+
+  for _, field in ipairs(names) do is_known[field] = true end
+  for key in pairs(given) do
+    if not is_known[key] then native.wrong(key, "fuzzer", "one of: " .. table.concat(names, ", ")) end
+  end
+end
 
 ---@param name string
 ---@param given table
@@ -221,6 +244,7 @@ return function(name, given)
   local invariants = read_rows("invariants", given.invariants or {}, "check")
   local setup = given.setup and read_row("setup", given.setup, "run")
   if given.run then native.wrong(given.run, "fuzzer: run", "steps or cases in its place") end
+  check_fields(given)
   if cases[RANDOM_CASE] then native.wrong(RANDOM_CASE, "fuzzer: cases", "another name than the default case's") end
   if not (next(steps) or next(cases)) then native.wrong(nil, "fuzzer: steps", "at least one step or case") end
 

@@ -42,6 +42,10 @@ rows() {
     fuzzes 0 '^faults injected: [0-9]* pause$' "$setup, steps = { $put }" --seeds 2 --faults pause
     has '^not tried: crash, .*(pass --faults)'
 
+    test_case "a kind that other seeds draw needs only more seeds"
+    fuzzes 0 '^not tried: [^;]*(run more seeds); slow, ' "$setup, steps = { $put }" --seeds 1
+    lacks '; .*\(pause\|stop\|isolate\|partition\|crash\),.*(pass --faults)'
+
     test_case "seeds take each value of an option, and a parameter pins it"
     five="$setup, options = { members = { 3, 5 } }, steps = { $put }, invariants = { small = function(run) expect(#run.c == 3) end }"
     fuzzes 1 '2 seeds, 1 violated' "$five" --seeds 2
@@ -75,6 +79,9 @@ rows() {
     fuzzes 2 'own.lua:1: fuzzer: steps.a.weight' 'steps = { a = { weight = 0, act = print } }'
     fuzzes 2 'own.lua:1: fuzzer: options.members' "options = { members = 3 }, steps = { $put }"
     fuzzes 2 'at least one step or case' "$setup"
+    fuzzes 2 'own.lua:1: fuzzer: found "invariant", expected one of: .*invariants' "steps = { $put }, invariant = {}"
+    fuzzes 2 'the result of the invariant "count": found 0' "$setup, steps = { $put }, invariants = { count = function() return 0 end }" --seed 1
+    fuzzes 2 'own.lua:1: .*with a dot' 'steps = { a = function(run, m) run:client(m) end }' --seed 1
 }
 
 options() {
