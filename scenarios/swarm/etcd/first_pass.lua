@@ -48,7 +48,10 @@ local BOOTS = {
   {
     options = { members = 3, features = "progress_notify,short_log", compaction_batch = 2 },
     { sequence = "wiped_member,new_token,mismatched_bootstrap" },
-    { sequence = "lease_queue,interrupted_compaction,overlapping_maintenance", features = "progress_notify" },
+    {
+      sequence = "lease_queue,interrupted_compaction,overlapping_maintenance,lagging_leader",
+      features = "progress_notify",
+    },
     { sequence = "second_vote,concurrent_changes,slow_apply,follow_ups,generated_requests", features = "short_log" },
     { sequence = "retention,reused_address" },
   },

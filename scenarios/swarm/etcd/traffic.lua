@@ -55,8 +55,17 @@ function traffic:hurry(duration)
   end)
 end
 
+-- Does not wait for the replies.
+---@param lease faultline.lease
+---@param members faultline.member[]
+function traffic:look_up(lease, members)
+  for _, m in ipairs(offers("revisions") and members or {}) do
+    spawn(function() self:client_of(m):lease(lease.id):ttl() end)
+  end
+end
+
 -- Each member gets a holder that renews a short lease through it. A lease that ends early shows only once nobody renews
--- it, so a holder now and then abandons one.
+-- it, so a holder now and then abandons one. On etcd's data model, any member is also asked for the time that is left.
 ---@param members faultline.member[]
 function traffic:hold_leases(members)
   for _, m in ipairs(offers("leases") and members or {}) do
@@ -65,9 +74,12 @@ function traffic:hold_leases(members)
       while self.may_write and not self.is_over do
         if not lease then
           lease = client:grant(math.max(2, math.ceil(2 * E)))
+          if lease then self:look_up(lease, members) end
           if lease and self.may_write then client:put("held-" .. unique_value(), unique_value(), { lease = lease }) end
         elseif not lease:keepalive() or random(16) == 1 then
           lease = nil
+        elseif random(2) == 1 then
+          self:look_up(lease, { choose(members) })
         end
         sleep(random() * (now() < self.dense_until and E / 10 or E / 2))
       end

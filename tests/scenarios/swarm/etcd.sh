@@ -20,8 +20,9 @@ sequence() {
 }
 
 test_case 'sequences reach their states'
-sequence 0 '1 run: a restarted voter was asked again' invalid_requests,second_vote
+sequence 0 '1 run: a restarted voter was asked again' invalid_requests,second_vote,lagging_leader
 has '1 run: invalid reads, writes and compactions were refused'
+has '1 run: clients used leases while the leader applied late'
 
 test_case 'follow-up requests and a reused address, with lasting holds'
 sequence 0 '1 run: a member with an old view reached' follow_ups,reused_address --param lasting_holds=true --known shipped

@@ -4,6 +4,7 @@ local administration = require "etcd.administration"
 local api = require "etcd.api"
 local kit = require "toolkit"
 local sequences = require "programs.sequences"
+local traffic = require "etcd.traffic"
 
 ---@type table<string, swarm.server_sequence>
 local all = {}
@@ -153,6 +154,25 @@ all.slow_apply = {
     spawn(function() c:move_leader(m) end)
     on:send_writes(m, 2)
     sleep(2 * E)
+    return is_held
+  end,
+}
+
+-- Only the leader knows a lease's time, so its answers can be wrong while it is behind. Its disk does not stall too:
+-- that would meet etcd's known bugs of deposed leaders, which excuse the leases for the rest of the run.
+all.lagging_leader = {
+  state = "clients used leases while the leader applied late", voters = 3,
+  run = function(on)
+    local c, leader, voters, is_held = on.c, on.leader, kit.with(on.followers, on.leader), false
+    traffic.during(c, function(clients)
+      clients:hold_leases(voters)
+      sleep(E / 2)
+      at("before:func etcdserver.(*EtcdServer).applyEntries", { member = leader, nth = 1, hold = 1.5 * E }, function()
+        is_held = true
+      end)
+      clients:hold_leases(on.followers) -- The leader has not applied these grants when it is asked for them.
+      sleep(2.5 * E)
+    end)
     return is_held
   end,
 }
