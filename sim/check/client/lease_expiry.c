@@ -13,6 +13,7 @@
 /* Of the replies within this time, only the first is kept. */
 #define SERVICE_INTERVAL_NS (CHECK_SECOND_NS / 4)
 #define ETCD_EXPIRY_INTERVAL_NS (CHECK_SECOND_NS / 2)
+#define ETCD_REQUEST_TIMEOUT_NS (5 * CHECK_SECOND_NS) /* Plus two election timeouts. */
 #define RETIREMENT_INTERVAL_NS (10 * CHECK_SECOND_NS)
 /* The final reads repeat for a lease whose TTL ends this soon. It may have no key, or be outside the sample. */
 #define FINAL_AWAITED_NS (10 * CHECK_SECOND_NS)
@@ -166,6 +167,32 @@ uint64_t check_lease_lifetime_ns(const struct check_clients *clients, const stru
     return check_lease_longest_ttl_ns(clients, lease) + clients->check->extremes.election_ns + grace_ns;
 }
 
+void check_see_transfer(struct check_clients *clients, const struct seen_request *request)
+{
+    if (request->message->request.kind == WIRE_MOVE_LEADER) {
+        *CHECK_PUSH(clients->transfers_ns) = clients->now;
+    }
+}
+
+/* A leader drops all proposals for an election timeout while it tries a transfer. If the transfer fails, etcd repeats a
+ * dropped revocation only after its request timeout. Returns how much later than `end_ns` the lease may then end. */
+static uint64_t retry_wait_ns(const struct check_clients *clients, const struct seen_lease *lease,
+                              uint64_t end_ns)
+{
+    uint64_t election_ns = clients->check->extremes.election_ns;
+    uint64_t due_ns = lease->refreshed_ns + lease->promise.ttl_ns;
+    uint64_t wait_ns = 0;
+    for (uint32_t slot = 0; clients->lease_host.has_etcds_timers && slot < clients->transfers_ns.count;
+         slot++) {
+        uint64_t sent_ns = clients->transfers_ns.at[slot];
+        bool has_failed = sent_ns >= clients->elected_ns;
+        if (has_failed && sent_ns + election_ns >= due_ns && sent_ns <= end_ns + wait_ns) {
+            wait_ns += ETCD_REQUEST_TIMEOUT_NS + 2 * election_ns;
+        }
+    }
+    return wait_ns;
+}
+
 /* Each new leader restarts the TTL, and may add an election timeout. Its clock also times the grace period. The other
  * leases matter only once the lease is late without them. */
 static struct check_countdown lifetime_from(const struct check_clients *clients,
@@ -180,6 +207,7 @@ static struct check_countdown lifetime_from(const struct check_clients *clients,
         uint64_t restarted_ns = calm.state == SEEN_CALM ? calm.from_ns : from_ns;
         duration_ns += check_lease_queue_ns(clients, lease, from_ns + lease->promise.ttl_ns, restarted_ns);
     }
+    duration_ns += retry_wait_ns(clients, lease, from_ns + duration_ns);
     return check_leaders_countdown(clients->check, from_ns, duration_ns);
 }
 
@@ -289,6 +317,12 @@ void check_lease_not_late(struct check_clients *clients, const struct seen_clust
                                          lifetime_from(clients, lease, calm.from_ns), request->sent_ns)) {
             report_late(clients, request, lease, refreshed_ns, calm.from_ns);
             return;
+        }
+
+        uint64_t usual_end_ns = calm.from_ns + check_lease_lifetime_ns(clients, lease);
+        if (request->sent_ns > usual_end_ns && retry_wait_ns(clients, lease, usual_end_ns) > 0) {
+            check_limit(check, CHECK_LIMIT_EVIDENCE, CHECK_BIT(LEASE),
+                        "a lease ended late, which is allowed because it fell due during a failed transfer");
         }
     }
 

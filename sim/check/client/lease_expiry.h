@@ -28,6 +28,8 @@ struct seen_calm {
 
 /* A linearizable request has succeeded. */
 void check_see_service(struct check_clients *clients, const struct seen_request *request);
+/* Call it for each request that a client sends. */
+void check_see_transfer(struct check_clients *clients, const struct seen_request *request);
 /* The calm period that has begun at `start_ns` or later. `cluster` may be NULL. */
 struct seen_calm check_undisturbed_since(const struct check_clients *clients,
                                          const struct seen_cluster *cluster, uint64_t start_ns,

@@ -421,6 +421,7 @@ struct check_clients {
     struct check_lease_host lease_host;
     struct seen_lease_reads lease_reads;
     CHECK_LIST(struct seen_service) services; /* Ascending; only since the first grant. */
+    CHECK_LIST(uint64_t) transfers_ns;        /* When clients asked to transfer the leadership. */
     bool is_lease_held_up;
 
     struct check_table watch_table;

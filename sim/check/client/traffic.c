@@ -60,6 +60,7 @@ void check_clients_free(struct check_clients *clients)
     free(clients->leases.at);
     free(clients->lease_reads.turns.at);
     free(clients->services.at);
+    free(clients->transfers_ns.at);
     free(clients->watches.at);
     free(clients->accesses.at);
     free(clients->backups.at);
@@ -161,6 +162,7 @@ void check_client_sent(struct check *check, uint64_t now, uint32_t client, uint3
     if (!is_proxied) {
         check_members_sent(clients, request);
     }
+    check_see_transfer(clients, request);
     check_inheritance_sent(clients, request);
     check_permissions_sent(clients, request);
     check_leases_sent(clients, request);

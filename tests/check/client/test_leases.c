@@ -280,3 +280,32 @@ Test(clients_leases, etcds_timers_give_the_grace_period)
     box_get(1, "k", "v", LEASE, 2, 2);
     box_expect(CHECK_LEASE, "lease did not expire");
 }
+
+/* The transfer begins so long after the lease's grant. etcd repeats a revocation that it has dropped 7 s later. */
+static void expect_late_after_transfer(uint64_t transfer_s, uint64_t allowed_s)
+{
+    uint64_t granted_ns = box.now;
+    box.check->extremes.election_ns = SECOND;
+    check_leases_attach(box.check, (struct check_lease_host){.has_etcds_timers = true,
+                                                             .find_disturbance = find_no_fault});
+    box_put("k", "v", LEASE, 2);
+    box.now = granted_ns + transfer_s * SECOND;
+    (void)box_send(1, (struct wire_request){.kind = WIRE_MOVE_LEADER});
+
+    box.now = granted_ns + allowed_s * SECOND;
+    box_get(1, "k", "v", LEASE, 2, 2);
+    box_expect_silence();
+    box.now += 2 * SECOND;
+    box_get(1, "k", "v", LEASE, 2, 2);
+    box_expect(CHECK_LEASE, "lease did not expire");
+}
+
+Test(clients_leases, a_failed_transfer_delays_the_revocation_of_a_lease_that_is_due)
+{
+    expect_late_after_transfer(TTL, TTL + 10);
+}
+
+Test(clients_leases, an_earlier_transfer_delays_no_revocation)
+{
+    expect_late_after_transfer(TTL - 2, TTL + 3);
+}
