@@ -72,7 +72,11 @@ end
 ---@return faultline.member # running
 function administration.add(c, options)
   options.within = 60*s -- The call also awaits the member's start.
-  local m = require_success(c, "addition", function() return c:add_member(options) end, math.huge)
+  local m = require_success(c, "addition", function()
+    local added, err = c:add_member(options)
+    if not added and err.member and kit.asks_again(err.member) then return err.member end -- The addition has succeeded.
+    return added, err
+  end, math.huge)
   administration.keep_starting(m)
   return m
 end
