@@ -33,9 +33,9 @@ class Explain(unittest.TestCase):
         path.write_text(f'scenario "s" {{ {options} run = function(c)\n{body}\nend }}')
         return path
 
-    def explain(self, path, *options, target=()):
-        """Runs the command that the first failure suggests."""
-        failure = self.call(1, "run", path, "--seeds", 1000, "--fail-fast", "--jobs", 1, "-v", *target)
+    def explain(self, path, *options, target=(), seed=1):
+        """Runs the command that the seed's failure suggests."""
+        failure = self.call(1, "run", path, "--seed", seed, "--fail-fast", "--jobs", 1, "-v", *target)
         self.words = shlex.split(re.search(r"^  \S+ explain (.*)", failure, re.M)[1])
         self.text = self.call(1, "explain", *self.words, "--json", self.work / "e.json", *options)
         return json.loads((self.work / "e.json").read_text())
@@ -59,7 +59,7 @@ class Explain(unittest.TestCase):
         self.assertIn("stale", self.call(1, "replay", *self.words, "--without", "1,2,5"))
 
     def test_rare_revocation(self):
-        result = self.explain(HERE / "stuck.lua", "--runs", 10)
+        result = self.explain(HERE / "stuck.lua", "--runs", 10, seed=53)
         self.check_comments(HERE / "stuck.lua", result)
         old = re.search(r"on (m.)", result["faults"][1]["text"])[1]
         self.assertRegex(self.text, old + r" .*proposes to revoke it as leader in term \d, although")

@@ -48,7 +48,7 @@ has '^ *9 .* not needed '
 test_case "each application's latest match of each pattern has a row"
 cp -p "$here/cases/election.lua" "$here/cases/lead.sh" .
 PATH=$(dirname "$etcd"):$PATH
-on_etcd 1 'only the newest leader works' fuzz election.lua --program ./lead.sh --program sleep --fail-fast --jobs 1
+on_etcd 1 'only the newest leader works' fuzz election.lua --program ./lead.sh --program sleep --seed 1 --fail-fast --jobs 1
 for app in a1 a2; do
     has " $app  *note: became leader"
     has " $app  *note: working"

@@ -23,7 +23,9 @@ while IFS='	' read -r name right members elect commit options; do
     elif [ "$right" = held ]; then
         gives 0 '4 held' "$@" --seeds 2 </dev/null
     elif [ "$name" != old-terms ]; then
-        gives 1 violated "$@" --seeds 10 --fail-fast --jobs 1 </dev/null
+        seed=1
+        [ "$name" != votes-unweighted ] || seed=3
+        gives 1 violated "$@" --seed $seed --fail-fast --jobs 1 </dev/null
     elif [ "${FAULTLINE_DEEP:-}" = 1 ]; then # It needs figure 8 of the Raft paper, which is rare.
         gives 1 violated "$@" --seeds 1000 --fail-fast </dev/null
     fi

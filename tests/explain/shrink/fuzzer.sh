@@ -13,14 +13,14 @@ sed 's/ && up_to_date;/;/' fixed.c >buggy.c
 for core in fixed buggy; do "$2" -fPIC -shared -I. -o $core.so $core.c; done
 
 test_case "voters ignore the candidate's log"
-gives 1 '^completeness: ' fuzz --core ./buggy.so --fail-fast --jobs 1
+gives 1 '^completeness: ' fuzz --core ./buggy.so --seed 1 --fail-fast --jobs 1
 gives 1 '^A plain run has [0-9]* seed' shrink last --jobs 1 --time 10min -o vote.lua
 gives 1 '^completeness: ' run vote.lua --core ./buggy.so --jobs 1
 gives 0 '1 held' run vote.lua --core ./fixed.so --jobs 1
 
 test_case "--jobs changes nothing"
 cp vote.lua first.lua
-gives 1 '^completeness: ' fuzz --core ./buggy.so --fail-fast --jobs 1
+gives 1 '^completeness: ' fuzz --core ./buggy.so --seed 1 --fail-fast --jobs 1
 gives 1 'other seeds' shrink last --jobs 3 --time 10min -o vote.lua
 is "the result" "$(cat first.lua)" "$(cat vote.lua)"
 finish

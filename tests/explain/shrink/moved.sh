@@ -27,16 +27,17 @@ build_core later.so 's/snap.index < every/snap.index <= every/'
 build_core doubled.so 's/snap.index < every/snap.index < 2 * every/'
 build_core never.so 's/snap.index < every/snap.index < 1000 * every/'
 
-for flaw in first-append last-term long-log; do
+for flaw_and_seed in first-append:60 last-term:4 long-log:7; do
+    flaw=${flaw_and_seed%:*}
     test_case "$flaw, with other thresholds for snapshots"
-    shrink_flaw 10min swarm/basics.lua --core ./core.so --core-options $flaw
+    shrink_flaw 10min swarm/basics.lua --seed "${flaw_and_seed#*:}" --core ./core.so --core-options "$flaw"
     for core in core later; do
-        gives 1 '' run test.lua --core ./$core.so --core-options $flaw --jobs 1
+        gives 1 '' run test.lua --core ./$core.so --core-options "$flaw" --jobs 1
         gives 0 '' run test.lua --core ./$core.so --core-options none --jobs 1
     done
-    capture "$work/out" "$faultline" run test.lua --core ./doubled.so --core-options $flaw --jobs 1
+    capture "$work/out" "$faultline" run test.lua --core ./doubled.so --core-options "$flaw" --jobs 1
     [ "$status" = 1 ] || has 'no run reached a snapshot'
-    gives 3 'no run reached a snapshot' run test.lua --core ./never.so --core-options $flaw --jobs 1
+    gives 3 'no run reached a snapshot' run test.lua --core ./never.so --core-options "$flaw" --jobs 1
 done
 
 test_case "the demands are checked when they are made"
@@ -69,7 +70,7 @@ write_case 'c:demand { rule = "double vote" }; c:await_healthy(); expect(c:clien
 gives 3 'no run could check the rule' run case.lua --server kv_driver.lua
 
 test_case "a case that writes until a compaction is kept"
-shrink_flaw $budget swarm/snapshots.lua --server driver.lua --server-args 'stream snapshot=50 snapshot_not_loaded'
+shrink_flaw $budget swarm/snapshots.lua --seed 1 --server driver.lua --server-args 'stream snapshot=50 snapshot_not_loaded'
 has 'The script is kept' test.lua
 gives 1 '' run test.lua --server driver.lua --server-args 'stream snapshot=120 snapshot_not_loaded' --fail-fast --jobs 1
 gives 0 '' run test.lua --server driver.lua --server-args 'stream snapshot=120' --seeds 1

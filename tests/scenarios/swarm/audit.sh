@@ -174,7 +174,7 @@ runs 2 'case.lua:1: .*fault' 'c:audit { fault = "cut" }'
 given 'the default fuzzer finds a store that stops while any member is down' 'function d.put(m, k, v)
     for _, peer in pairs(m.cluster.voters) do if not try(tcp, peer, 80, { timeout = 50*ms }) then reject("no") end end
     return old.put(m, k, v) end'
-gives 1 '^progress: m. serves no write while a minority' fuzz --server d.lua --seeds 8 --fail-fast --jobs 1
+gives 1 '^progress: m. serves no write while a minority' fuzz --server d.lua --seed 1 --fail-fast --jobs 1
 audits 1 'while a minority is down: ' 'c:audit { steps = { "minority" }, fault = "crash" }'
 given 'handovers hold on a correct store' ''
 gives 0 '1 held' fuzz --server d.lua --param handovers=true --param rounds=2 --param bootstrap_faults=false --seeds 1

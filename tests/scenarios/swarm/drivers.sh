@@ -27,7 +27,7 @@ for sequence in largest_minority paused_leader; do
     finds '^history: \|^durability: ' "$stale" --faults none --param workloads= --param sequence=$sequence
 done
 test_case 'the default campaign finds that too'
-gives 1 '^history: \|^durability: ' fuzz --server d.lua --seeds 8 --jobs 1 --fail-fast
+gives 1 '^history: \|^durability: ' fuzz --server d.lua --seed 1 --jobs 1 --fail-fast
 
 test_case 'an interrupted first start leaves a member unusable'
 finds 'await_healthy\|exited' 'function d.start(m) m.starts = (m.starts or 0) + 1; return start(m) end

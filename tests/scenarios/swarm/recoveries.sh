@@ -19,10 +19,10 @@ print(sum(n > 0 for n in json.load(open("r.json"))["scenarios"][0]["recoveries"]
 }
 
 test_case "the default campaign finds a start that must not be interrupted"
-set -- fuzz --server store_driver.lua --seeds 12 --jobs 1 --param workloads=inserts
-gives 0 '^ *points interrupted: .*shutdown [1-9][0-9]* of [1-9]' "$@" --server-args stops-slowly
+set -- fuzz --server store_driver.lua --jobs 1 --param workloads=inserts
+gives 0 '^ *points interrupted: .*shutdown [1-9][0-9]* of [1-9]' "$@" --seeds 12 --server-args stops-slowly
 lacks 'recoveries never reached: .*\(catch-up\|restore\)' # They do not apply to a single member.
-gives 1 'note: [a-z]* of m1 during its start, at: .* /data/' "$@" --server-args rewrites --fail-fast -v
+gives 1 'note: [a-z]* of m1 during its start, at: .* /data/' "$@" --server-args rewrites --seed 1 --fail-fast -v
 has '^durability: \|^history: '
 has '^ *steps interrupted: .*start [1-9]'
 
@@ -32,7 +32,7 @@ gives 1 'out of time' shrink last --jobs 1 --time 1us -o small.lua
 has ':\(crash\|stop\|power_off\)()' small.lua
 
 test_case "the default campaign finds a shutdown that must not be interrupted"
-gives 1 'note: [a-z]* of m1 during its shutdown, at: .* /data/' "$@" --server-args rewrites-at-stop --fail-fast
+gives 1 'note: [a-z]* of m1 during its shutdown, at: .* /data/' "$@" --server-args rewrites-at-stop --seed 6 --fail-fast
 
 test_case "chosen faults replace the recoveries"
 gives 0 '1 held' fuzz --server store_driver.lua --seeds 4 --jobs 1 --faults pause --server-args rewrites

@@ -12,7 +12,8 @@ set -eu
 # shellcheck source=tests/script/inventory/common.sh
 . "$(dirname "$0")/common.sh"
 
-finds() { gives 1 "$1" fuzz --server driver.lua --seeds 10 --filter 'with a driver' --fail-fast --jobs 1; }
+# finds SEED PATTERN
+finds() { gives 1 "$2" fuzz --server driver.lua --seed "$1" --filter 'with a driver' --fail-fast --jobs 1; }
 
 case $3 in
 names)
@@ -23,13 +24,13 @@ names)
     command_gives 1 '^\(history\|durability\): ' sh -c "$replay"
 
     test_case "it is a violation for a user who asks for strict names"
-    gives 1 '^\(history\|durability\): ' fuzz --server driver.lua --seeds 10 --filter 'snapshots of' --fail-fast \
+    gives 1 '^\(history\|durability\): ' fuzz --server driver.lua --seed 2 --filter 'snapshots of' --fail-fast \
         --param strict_names=true
     ;;
 write)
     test_case "the result of a write is not checked"
     build leases raft.c 's/check_disk(write(log_fd/(void)(write(log_fd/'
-    finds '^\(history\|durability\|lease\|assertion\): '
+    finds 6 '^\(history\|durability\|lease\|assertion\): '
 
     test_case "after a failed write, a server may exit whatever it prints"
     build leases raft.c 's/perror("disk error")/puts("giving up")/'
@@ -45,17 +46,17 @@ write)
 start)
     test_case "a start does not sync what it has read"
     build leases raft.c '/ftruncate(log_fd/{n;d}'
-    finds '^\(history\|durability\|lease\): '
+    finds 6 '^\(history\|durability\|lease\): '
     ;;
 lease)
     test_case "a put is accepted with a lease that has ended"
     build membership store.c 's/lease != 0 && !find_lease(lease)/false/'
-    finds '^lease: '
+    finds 4 '^lease: '
     ;;
 hole)
     test_case "a start does not compare the checksums of its records"
     build leases raft.c 's/ && record.checksum == checksum_of(&record)//'
-    finds '^\(history\|durability\|lease\|assertion\): '
+    finds 2 '^\(history\|durability\|lease\|assertion\): '
 
     test_case "the tear loses one sector, and keeps the file's size"
     build leases
@@ -76,9 +77,9 @@ hole)
 vote)
     test_case "a start forgets the vote, and no turn comes before the repeated elections"
     sh "$root/tests/flaws/raft/prepare.sh"
-    set -- fuzz --server driver.lua --seeds 6 --fail-fast --jobs 1 --param turns=true --param rounds=0
-    gives 1 '^cause: ' "$@" --server-args vote_not_saved
-    gives 0 '1 held' "$@"
+    set -- fuzz --server driver.lua --fail-fast --jobs 1 --param turns=true --param rounds=0
+    gives 1 '^cause: ' "$@" --seed 1 --server-args vote_not_saved
+    gives 0 '1 held' "$@" --seeds 6
     ;;
 esac
 finish

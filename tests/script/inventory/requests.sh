@@ -38,14 +38,14 @@ compact() {
     plain='d.grant, d.renew, d.revoke, d.put_with_lease, d.cas = nil'
     vary "$plain; d.compact = ':7000 COMPACT'"
     set -- fuzz --server d.lua --jobs 1 --fail-fast
-    gives 1 '^\(history\|durability\): ' "$@" --filter 'snapshots of' --seeds 10 "$rare --flaw=snapshot-skips-a-key"
+    gives 1 '^\(history\|durability\): ' "$@" --filter 'snapshots of' --seed 1 "$rare --flaw=snapshot-skips-a-key"
     gives 0 '1 held' "$@" --filter 'snapshots of' --seeds 1 "$rare"
     lacks 'not tested'
 
     test_case "compactions fall among the faults of the other fuzzers"
-    gives 1 '^\(history\|durability\): ' "$@" --filter 'with a driver' --seeds 10 "$rare --flaw=snapshot-skips-a-key"
+    gives 1 '^\(history\|durability\): ' "$@" --filter 'with a driver' --seed 1 "$rare --flaw=snapshot-skips-a-key"
     [ "${FAULTLINE_DEEP:-}" != 1 ] ||
-        gives 1 '^progress: ' "$@" --filter 'membership of' --seeds 10 "$rare --flaw=snapshot-omits-members"
+        gives 1 '^progress: ' "$@" --filter 'membership of' --seed 1 "$rare --flaw=snapshot-omits-members"
 
     test_case "without the field, the advice names it"
     vary "$plain"

@@ -20,13 +20,13 @@ END
 set -- --program ./counter --jobs 1
 
 test_case "an ignored disk error is found, and an exit after one is not a finding"
-gives 1 'the number rises' fuzz case.lua "$@" --faults disk_error --param mode=unchecked --fail-fast
+gives 1 'the number rises' fuzz case.lua "$@" --faults disk_error --param mode=unchecked --seed 2 --fail-fast
 gives 0 '^faults injected: .*disk_error' fuzz case.lua "$@" --faults disk_error
 
 test_case "only the exit that follows the fuzzer's SIGTERM is excused"
 gives 0 'the fuzzer had sent SIGTERM' fuzz case.lua "$@" --faults stop
-gives 1 'exited unexpectedly' fuzz case.lua "$@" --faults stop --param mode=fragile --fail-fast
-gives 1 'exited unexpectedly' fuzz case.lua "$@" --faults stop --param stops=true --fail-fast
+gives 1 'exited unexpectedly' fuzz case.lua "$@" --faults stop --param mode=fragile --seed 1 --fail-fast
+gives 1 'exited unexpectedly' fuzz case.lua "$@" --faults stop --param stops=true --seed 1 --fail-fast
 
 test_case "the default faults have the three kinds"
 echo 'scenario "idle" { seeds = 1, run = function(c)

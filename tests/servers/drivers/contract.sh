@@ -16,8 +16,8 @@ ln -s "$root/scenarios" scenarios
 variant() { printf 'local d = require "memory_driver"; local get, put = d.get, d.put\n%s\nreturn d\n' "$1" >d.lua; }
 # checks STATUS PATTERN LUA [ARGUMENT…]
 checks() { variant "$3" && want=$1 text=$2 && shift 3 && gives "$want" "$text" server d.lua "$@"; }
-# fuzzes STATUS PATTERN LUA
-fuzzes() { variant "$3" && gives "$1" "$2" fuzz --server d.lua --seeds 10 --jobs 1 --fail-fast; }
+# fuzzes STATUS PATTERN LUA [SEEDS]
+fuzzes() { variant "$3" && gives "$1" "$2" fuzz --server d.lua --seeds "${4:-1}" --jobs 1 --fail-fast; }
 # holds LUA
 holds() { variant "$1" && gives 0 '1 held' fuzz --server d.lua --seeds 3 --jobs 1; }
 # plays STATUS PATTERN BODY [DRIVER]
@@ -37,7 +37,7 @@ test_case ""
 
 checks 0 'nondeterminism: none in 4' ''
 gives 0 'needs membership changes' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1 -v
-fuzzes 0 '2 scenarios: .* 0 did not' ''
+fuzzes 0 '2 scenarios: .* 0 did not' '' 10
 variant 'd.cluster = { members = 2, election = 200*ms }'
 gives 0 '9 held' run scenarios/servers/failures --server d.lua --seeds 1 --jobs 1
 variant ''
@@ -52,7 +52,7 @@ stale='local old = {}; function d.get(m, k) local v = old[k]; old[k] = get(m, k)
 fuzzes 1 'not linearizable' "$stale d.guarantees = { 'history' }"
 holds "$stale d.guarantees = { 'durability', 'store', 'progress' }"
 fuzzes 1 'acknowledged write lost' 'd.guarantees = { "durability" }; function d.put(...) return random(9) == 1 or put(...) end'
-fuzzes 1 'compare-and-swap' 'function d.cas(m, k, old, new) local v = get(m, k); sleep(1*ms); return v == old and put(m, k, new) end'
+fuzzes 1 'compare-and-swap' 'function d.cas(m, k, old, new) local v = get(m, k); sleep(1*ms); return v == old and put(m, k, new) end' 3..3
 fuzzes 1 'members disagree' 'd.guarantees = { "store" }; function d.get(m, k) return m.id > 1 and get(m, k) or nil end'
 fuzzes 1 'lease ended early' 'local grant = d.grant; function d.grant(m, ttl) return grant(m, ttl / 2) end'
 variant 'function d.ready(m) return m.incarnation == 1 end'

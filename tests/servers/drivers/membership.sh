@@ -128,14 +128,14 @@ table() {
 }
 
 flaws() {
-    while read -r flaw seeds change; do
+    while read -r flaw seed change; do
         test_case "the case \"$change\" finds $flaw"
         gives 1 '^\(history\|progress\|assertion\|durability\): ' fuzz swarm/membership.lua --server driver.lua \
-            --server-args="--flaw=$flaw" --param "change=$change" --seeds "$seeds" --fail-fast --jobs 1
+            --server-args="--flaw=$flaw" --param "change=$change" --seed "$seed" --fail-fast --jobs 1
     done <<'CASES'
-snapshot-omits-members 1..10 replace the dead
-removed-member-votes 10..30 remove the leader
-two-changes-at-once 2..10 two additions
+snapshot-omits-members 1 replace the dead
+removed-member-votes 10 remove the leader
+two-changes-at-once 2 two additions
 CASES
 
     test_case "the scenario for snapshots passes the members through one"

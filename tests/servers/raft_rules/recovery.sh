@@ -35,21 +35,21 @@ on_log 1 'Its recovery skips or removes entries' torn_tail_kept run torn_tail.lu
 on_log 0 '1 held' '' run torn_tail.lua
 
 test_case "the fuzzer strikes both recoveries"
-set -- fuzz swarm/drivers.lua --param length=long --seeds 3 --param
-on_log 1 'entries forgotten' torn_tail_kept "$@" 'recovery=torn write'
-on_log 1 'entries forgotten' truncation_rewrites "$@" 'recovery=return of a leader'
-on_log 0 '1 held' '' "$@" 'recovery=torn write' --seeds 1
-on_log 0 '1 held' '' "$@" 'recovery=return of a leader' --seeds 1
+set -- fuzz swarm/drivers.lua --param length=long --param
+on_log 1 'entries forgotten' torn_tail_kept "$@" 'recovery=torn write' --seed 1
+on_log 1 'entries forgotten' truncation_rewrites "$@" 'recovery=return of a leader' --seed 1
+on_log 0 '1 held' '' "$@" 'recovery=torn write' --seeds 3
+on_log 0 '1 held' '' "$@" 'recovery=return of a leader' --seeds 3
 
 test_case "an acknowledgement after a failed sync is a finding, and an exit is none"
-set -- fuzz swarm/drivers.lua --seeds 4 --faults sync_error
-on_log 1 'persisted: failed sync ignored' sync_error_ignored "$@"
-on_log 0 '1 held' '' "$@" --seeds 2
+set -- fuzz swarm/drivers.lua --faults sync_error
+on_log 1 'persisted: failed sync ignored' sync_error_ignored "$@" --seed 1
+on_log 0 '1 held' '' "$@" --seeds 4
 
 test_case "the default campaign makes a quorum depend on a failed sync"
-set -- fuzz swarm/drivers.lua --seeds 8
-on_log 1 '^cause: .*each of its syncs had failed' sync_error_ignored "$@"
-on_log 0 'failed sync 1 of 1' '' "$@"
+set -- fuzz swarm/drivers.lua
+on_log 1 '^cause: .*each of its syncs had failed' sync_error_ignored "$@" --seed 2
+on_log 0 'failed sync 1 of 1' '' "$@" --seeds 8
 
 test_case "a member that tries no sync has had no failed one"
 on_log 0 'failed sync 0 of 1' 'follower_not_synced leader_not_synced' fuzz swarm/drivers.lua --seeds 2 --checks assertion \

@@ -60,5 +60,5 @@ scenario "case" { seeds = 1, run = function() expect(size == 250000) end }' >cas
 on 'stream resigns=4' 0 '1 held' run case.lua --jobs 1
 
 test_case "a program that dies with a stack trace is a finding, with its message"
-on 'stream check_fails' 1 '^assertion: .*F0101 .* Check failed: no backlog' fuzz --seeds 4 --fail-fast --jobs 1
+on 'stream check_fails' 1 '^assertion: .*F0101 .* Check failed: no backlog' fuzz --seed 1 --fail-fast --jobs 1
 finish

@@ -15,8 +15,8 @@ catch_up() { on "$@" replay swarm/snapshots.lua --seed 1; }
 test_case "a side file does not hide a compaction, even under the same temporary name"
 catch_up 'stream snapshot=200 side_file snapshot_not_loaded' 1 '^history: '
 driver=store.lua
-for log in renamed truncated segments; do
-    on "$log counter cut_first" 1 '^\(history\|durability\): ' "$@" --seeds 24 --fail-fast
+for log_and_seed in renamed:5 truncated:1 segments:1; do
+    on "${log_and_seed%:*} counter cut_first" 1 '^\(history\|durability\): ' "$@" --seed "${log_and_seed#*:}"
 done
 on 'renamed counter' 0 'compaction [1-9]' "$@" --seeds 1
 

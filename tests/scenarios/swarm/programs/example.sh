@@ -20,7 +20,7 @@ has 'job-script)" --without fuzz --server etcd$' project/.github/workflows/fault
 test_case "the default fuzzer finds the example's bug, and draws it"
 gives 0 'fuzz --server driver.lua --fail-fast' init example --example replicated
 cd example
-gives 1 'world  *turn: only' fuzz --server driver.lua --fail-fast --jobs 1
+gives 1 'world  *turn: only' fuzz --server driver.lua --seed 4 --fail-fast --jobs 1
 seed=$(sed -n 's/^scenario "swarm: server with a driver", seed \([0-9]*\).*/\1/p' out)
 gives 1 . replay swarm/drivers.lua --server driver.lua --seed "$seed" --html run.html
 has 'turn: only m' run.html

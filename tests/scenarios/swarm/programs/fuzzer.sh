@@ -9,14 +9,14 @@ seeds=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=100
 
 test_case "a forgotten vote, a stale vote and figure 8 do not pass together"
-on 'stream vote_not_saved stale_vote figure8' 1 'world  *turn: ' fuzz --fail-fast --jobs 1
+on 'stream vote_not_saved stale_vote figure8' 1 'world  *turn: ' fuzz --seed 1 --fail-fast --jobs 1
 
 test_case "a stuck quorum is found before it heals, and a follower's wrong state is read"
-on 'rpc candidate_never_retries' 1 '^progress: ' fuzz --fail-fast --jobs 1 --param turns=true --param members=3
-on 'rpc commit_to_log_end' 1 '^history: \|^durability: ' fuzz --fail-fast --jobs 1 --param turns=true
+on 'rpc candidate_never_retries' 1 '^progress: ' fuzz --seed 2 --fail-fast --jobs 1 --param turns=true --param members=3
+on 'rpc commit_to_log_end' 1 '^history: \|^durability: ' fuzz --seed 1 --fail-fast --jobs 1 --param turns=true
 
 test_case "some seeds have five members, which shows a mistake in counting"
-on 'stream minority_commits' 1 '^cause: .* with 2 of 5 copies' fuzz --fail-fast --jobs 1 --seeds 9..16
+on 'stream minority_commits' 1 '^cause: .* with 2 of 5 copies' fuzz --fail-fast --jobs 1 --seed 9
 
 test_case "from any first seed, one of the three boots before the snapshots has five members"
 cp -RL "$root/scenarios/swarm" draws
@@ -29,7 +29,7 @@ lacks 000 sizes
 
 test_case "an earlier leader returns among five, with what it knew of its followers"
 for mistake in 'rpc match_not_reset' 'stream stale_reply'; do
-    on "$mistake" 1 '^history: \|^durability: ' fuzz --fail-fast --jobs 1 --param members=5 --param turns=true
+    on "$mistake" 1 '^history: \|^durability: ' fuzz --seed 1 --fail-fast --jobs 1 --param members=5 --param turns=true
 done
 
 test_case "five members need an open size, and a boot"

@@ -10,11 +10,11 @@ seeds=2
 set -- fuzz --param recovery=compaction --jobs 1
 
 test_case "a crash between the snapshot and the log, a snapshot of several chunks, and a deleted key"
-# The seeds take the steps in turn, and the first of this range has the one between the two files.
-on 'stream snapshot_old_log' 1 'is at step . of its \(compaction\|catch-up\)' "$@" --seeds 14..48 --fail-fast
-on 'rpc snapshot_installed_early' 1 '^history: ' "$@" --fail-fast
+# The seeds take the steps in turn, and this one has the one between the two files.
+on 'stream snapshot_old_log' 1 'is at step . of its \(compaction\|catch-up\)' "$@" --seed 14 --fail-fast
+on 'rpc snapshot_installed_early' 1 '^history: ' "$@" --seed 1 --fail-fast
 driver=deleting.lua
-on 'stream snapshot_merged' 1 '^history: .*"deleted' "$@" --fail-fast
+on 'stream snapshot_merged' 1 '^history: .*"deleted' "$@" --seed 1 --fail-fast
 
 test_case "sound servers hold, also one that refuses large values and renames a file for each vote"
 on 'stream lease' 0 'interrupted: catch-up [1-9].*compaction [1-9]' "$@" --seeds $((seeds + 2))
@@ -25,7 +25,7 @@ on stream 0 'compaction [1-9]' "$@" --seeds 2..$seeds --param members=5
 
 test_case "the default campaign reaches a high threshold"
 variant single 'driver.cluster = { members = 1 }'
-on 'snapshot=1000 snapshot_ignored_at_start' 1 'violated  *swarm: snapshots' fuzz --seeds 10 --fail-fast --jobs 1
+on 'snapshot=1000 snapshot_ignored_at_start' 1 'violated  *swarm: snapshots' fuzz --seed 1 --fail-fast --jobs 1
 
 test_case "a campaign of few seeds says that it has none for snapshots"
 on snapshot=1000 0 'snapshots not tested: that needs ten seeds' fuzz --seeds 2 --jobs 1

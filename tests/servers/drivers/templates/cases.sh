@@ -36,7 +36,7 @@ has '^Bootstrap: late start  *[0-9]'
 
 test_case "--faults keeps the sequences that it allows"
 plain "$named"
-gives 1 'not linearizable' fuzz --server d.lua --server-args 'memory early-reads' --faults partition,late --seeds 16..56 \
+gives 1 'not linearizable' fuzz --server d.lua --server-args 'memory early-reads' --faults partition,late --seed 16 \
     --fail-fast --jobs 1 --json report.json
 has '"sequence": *"[a-z_,]*unannounced_commit\|sequence=[a-z_,]*unannounced_commit' report.json
 lacks 'crashes\|power'
