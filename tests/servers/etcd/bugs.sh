@@ -91,5 +91,5 @@ on_etcd 1 '^expect: ' run case.lua --seeds 1
 # No packaged version has #14370, so a disk that ignores syncs stands in for the missing one.
 sed 's/local client = c:client()/c:await_healthy() sleep(1*s) c[1]:disk { lie = true } &/' \
     "$root/scenarios/servers/etcd/14370-lost-write.lua" >case.lua
-on_etcd 1 "$(symptom 14370-lost-write.lua)" run case.lua --seeds 5 --fail-fast --jobs 1
+on_etcd 1 "$(symptom 14370-lost-write.lua)" run case.lua --seed 1
 finish

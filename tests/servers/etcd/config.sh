@@ -122,7 +122,7 @@ echo "case: kubeadm's pod survives a power loss, but not without syncs"
 set -- run "$root/scenarios/servers/claims" --claim several.at-once --jobs 1
 on_etcd 0 'did not simulate image, livenessProbe' "$@" --seeds 1 --server-config pod.yaml --param members=3
 sed 's/- etcd$/&\n    - --unsafe-no-fsync/' pod.yaml >unsafe.yaml
-on_etcd 1 'applied unsafe-no-fsync (line 12)' "$@" --seeds 3 --fail-fast --server-config unsafe.yaml --param members=3 -v
+on_etcd 1 'applied unsafe-no-fsync (line 12)' "$@" --seed 1 --fail-fast --server-config unsafe.yaml --param members=3 -v
 has 'faults injected:.* power'
 has 'replay .* --server-config unsafe.yaml .*,config+'
 

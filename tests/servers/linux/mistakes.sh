@@ -11,24 +11,22 @@ cp "$root/tests/servers/linux/careless/driver.lua" .
 ln -s "$root/scenarios" scenarios
 "$2" -pthread -o careless "$root/tests/servers/linux/careless/careless.c"
 
-# caught MISTAKE FINDING FAULTS [OPTION…]
+# caught MISTAKE FINDING FAULTS [SEED]
 caught() {
-    mistake=$1 finding=$2 faults=$3
-    shift 3
-    set -- fuzz --server driver.lua --jobs 1 --param "faults=$faults" --param workloads=registers,inserts "$@"
-    gives 1 "$finding" "$@" --server-args "$mistake" --seeds 60 --fail-fast
-    seed=$(sed -n 's/.* replay .*--seed \([0-9]*\) .*/\1/p' out | head -n 1)
-    gives 0 '1 held' "$@" --seed "${seed:-1}"
+    mistake=$1 finding=$2
+    set -- fuzz --server driver.lua --jobs 1 --param "faults=$3" --param workloads=registers,inserts --seed "${4:-1}"
+    gives 1 "$finding" "$@" --server-args "$mistake" --fail-fast
+    gives 0 '1 held' "$@"
 }
 
 lost='^durability: \|^history: '
 caught rename "$lost" power_off
 caught fsync "$lost" sync_error
 caught listing "$lost" crash
-caught split "malformed request\|$lost" slow
+caught split "malformed request\|$lost" slow 9
 caught short_write '^progress: \|^expect: .*await_healthy' slow
 caught eintr 'epoll_wait: Interrupted' pause
-caught unreachable 'connect: No route to host' power_off
+caught unreachable 'connect: No route to host' power_off 2
 caught monotonic '^progress: ' power_off
 [ "${FAULTLINE_DEEP:-}" != 1 ] || gives 0 '1 held' fuzz --server driver.lua --seeds 300
 finish

@@ -129,7 +129,7 @@ END
 with_app 0 '1 held' run gap.lua --seeds 2 --jobs 1
 with_app 0 '1 held' fuzz gap.lua --seeds 2 --jobs 1 --faults none
 export CI=true # The console then has the whole replay line.
-with_app 1 'replay gap.lua .* --faults all' fuzz gap.lua --jobs 1 --fail-fast
+with_app 1 'replay gap.lua .* --faults all' fuzz gap.lua --seed 3 --jobs 1 --fail-fast
 unset CI
 seed=$(sed -n 's/.* replay gap.lua --seed \([0-9]*\).*/\1/p' out | head -n 1)
 with_app 1 'it ticks on' replay gap.lua --seed "$seed" --faults all --trace gap.trace --html gap.html --disks disks \

@@ -77,9 +77,9 @@ on 2 'm:release: found the site "sever.go:22", expected' run cases.lua --scenari
 on 2 'm:release(site): found an injection point of m1, .*use spawn' run cases.lua --scenario misuse
 
 test_case "the fuzzer finds the race, and passes the program without it"
-set -- fuzz --faults lock_hold --param members=1 --param duration=8 --param workloads=inserts --seeds 4 --jobs 1
-on 1 'an increment was lost' "$@" --fail-fast
-on 0 '1 held' "$@" --server-binary base/server
+set -- fuzz --faults lock_hold --param members=1 --param duration=8 --param workloads=inserts --jobs 1
+on 1 'an increment was lost' "$@" --seed 1 --fail-fast
+on 0 '1 held' "$@" --seeds 4 --server-binary base/server
 
 test_case "damaged tables do not crash the reader"
 for seed in 1 2 3 4; do

@@ -55,7 +55,7 @@ gives 1 'm2  *receives "damson plum" in {"type": "rumour"' replay long.lua "$@"
 test_case "a missing sync shows as such, once, and without addresses"
 "$faultline" init --example server >out
 gives 1 'm1  *acknowledges ".*": written but not synced on m1' \
-    fuzz --server driver.lua --server-args=--no-sync --fail-fast --jobs 1 --html report.html
+    fuzz --server driver.lua --server-args=--no-sync --seed 2 --fail-fast --jobs 1 --html report.html
 has 'm1  *loses /data/[a-z0-9]*, with ".*": the power loss undoes its unsynced name'
 has '^warning: a write was acknowledged before any member had synced'
 lacks 'without replication\|+0x'

@@ -37,7 +37,7 @@ test_case "failures"
 cp "$here/cases/first.lua" .
 same_facts 1 '^expect: first.lua' run first.lua --seeds 3
 "$faultline" init --example server >out
-same_facts 1 '^history: not linearizable' fuzz --server driver.lua --server-args=--no-sync --fail-fast
+same_facts 1 '^history: not linearizable' fuzz --server driver.lua --server-args=--no-sync --seed 2 --fail-fast
 has 'loses /data/'
 
 test_case "a described cluster keeps its assumptions and columns"

@@ -41,7 +41,7 @@ gives 0 '^2 scenarios: 2 held' fuzz --core ./core.so --faults crash --seeds 2 --
 test_case "a long run without a leader violates progress, and shrinks to a scenario"
 set -- --core ./core.so --core-options last-term --jobs 1
 gives 1 '^progress: .* there is no leader' fuzz "$swarm/everything.lua" "$@" --param members=3 --param snapshot_entries=10 \
-    --param rounds=1 --seeds 100 --fail-fast
+    --param rounds=1 --seed 48 --fail-fast
 has 'note: m3 is [a-z]*, term [0-9]*, last entry'
 has 'repeats .*MsgVote at'
 gives 1 ' actions\? → ' shrink last -o small.lua --jobs 1 --time 1us

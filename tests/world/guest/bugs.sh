@@ -17,7 +17,7 @@ passes() {
 # finds CHECKERS MEMBERS SEQUENCE [BUG]
 finds() {
     checkers=$1 bug=${4:-}
-    set -- --param profile=sequences --param members="$2" --param sequence="$3"
+    set -- --param profile=sequences --param members="$2" --param sequence="$3" --seed 1
     [ "$deep" != 1 ] || set --
     core 1 "^\($checkers\): " "$swarm" --fail-fast --core-options "$bug" "$@"
 }

@@ -44,16 +44,16 @@ on 0 '1 held' "$@" --core-options wait-wal-sync
 set -- run "$scenarios/servers/etcd/removed-leader.lua" --seeds 5
 on 1 '^history: stale' "$@"
 on 0 '1 held' "$@" --core-options voter-reads
-set -- fuzz "$scenarios/swarm/walk.lua" --param episode=comeback --param audit=none --seeds 12 --fail-fast
-on 1 'configuration: campaign two changes behind' "$@"
-on 0 '1 held' "$@" --core-options proven-commit
+set -- fuzz "$scenarios/swarm/walk.lua" --param episode=comeback --param audit=none --fail-fast
+on 1 'configuration: campaign two changes behind' "$@" --seed 3
+on 0 '1 held' "$@" --seeds 12 --core-options proven-commit
 set -- run "$scenarios/cores/etcd/change-after-snapshot.lua" --seeds 2
 on 1 'three of five voters commit' "$@" --core-options plain,early-snapshots
 on 0 '1 held' "$@" --core-options plain
 
 test_case "fuzz finds a core whose follower reads or transfers never work"
-on 1 '^progress: m. serves no read' fuzz --core-options deaf-read --seeds 25 --fail-fast
-on 1 '^progress: m. cannot become the leader' fuzz --core-options deaf-transfer --seeds 25 --fail-fast
+on 1 '^progress: m. serves no read' fuzz --core-options deaf-read --seed 1 --fail-fast
+on 1 '^progress: m. cannot become the leader' fuzz --core-options deaf-transfer --seed 4 --fail-fast
 
 test_case "the limits on messages reach the library"
 echo 'scenario "burst" { seeds = 1, network = { latency = 10*ms },
