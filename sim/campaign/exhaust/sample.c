@@ -139,7 +139,9 @@ static bool add_single_boot(struct campaign_plan *plan, struct exhaust_job job,
     struct campaign_unit unit = {.file = file, .scenario = script_get(file, 0)};
     uint64_t boot_size = unit.scenario->seeds_per_boot;
     unit.seed_first = fuzzer->seed_first > 0 ? fuzzer->seed_first : 1;
-    unit.seed_first -= campaign_block_offset(boot_size, unit.seed_first);
+    if (seed_count > 1) { /* A single seed names its run. */
+        unit.seed_first -= campaign_block_offset(boot_size, unit.seed_first);
+    }
     unit.seed_last = unit.seed_first + (seed_count < boot_size ? seed_count : boot_size) - 1;
     plan->units = campaign_grow(plan->units, plan->unit_count, sizeof unit);
     plan->units[plan->unit_count++] = unit;

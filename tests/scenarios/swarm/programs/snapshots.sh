@@ -25,7 +25,7 @@ on stream 0 'compaction [1-9]' "$@" --seeds 2..$seeds --param members=5
 
 test_case "the default campaign reaches a high threshold"
 variant single 'driver.cluster = { members = 1 }'
-on 'snapshot=1000 snapshot_ignored_at_start' 1 'violated  *swarm: snapshots' fuzz --seed 1 --fail-fast --jobs 1
+on 'snapshot=1000 snapshot_ignored_at_start' 1 'violated  *swarm: snapshots' fuzz --seeds 10 --fail-fast --jobs 1
 
 test_case "a campaign of few seeds says that it has none for snapshots"
 on snapshot=1000 0 'snapshots not tested: that needs ten seeds' fuzz --seeds 2 --jobs 1
