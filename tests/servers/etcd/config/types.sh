@@ -10,7 +10,8 @@ echo 'scenario "loads" { seeds = 1, run = function(c) expect(c:client():put("k",
 
 etcd_refuses() {
     if [ "$1" = flag ]; then
-        ! "$etcd" "--$2=$3" --version >etcd.out 2>&1
+        "$etcd" "--$2=$3" --version >etcd.out 2>&1 || return 0
+        return 1
     else
         printf 'listen-peer-urls: "no URL"\n%s: %s\n' "$2" "$3" >own.yml
         "$etcd" --config-file own.yml >etcd.out 2>&1 && abort "etcd has started"
