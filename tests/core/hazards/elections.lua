@@ -52,3 +52,29 @@ for _, backoff in ipairs { 1, 2 } do
     expect = { { stat = "p90", of = "elections", min = backoff == 1 and 8 or 1, max = backoff == 1 and 100 or 6 } },
   }
 end
+
+scenario "elections: a deposed leader's queued entries keep their term" {
+  tags = { "elections" }, seeds = 3, cluster = { members = 5 }, network = { tcp = false },
+  run = function(c)
+    c:await_healthy()
+    local old = c:leader()
+    local witness, cli = c:followers()[1], c:client { endpoints = old, timeout = 10 * E }
+    expect(cli:put("k", "0"))
+    for _, m in ipairs(c:followers()) do
+      if m ~= witness then
+        c:cut(m, witness)
+        c:cut(witness, m)
+      end
+    end
+
+    old:disk { stall = 6 * E }
+    cli:async("put", "k", "1") -- Its sync blocks the leader's output.
+    sleep(E / 10)
+    cli:async("put", "k", "2") -- Its entry waits until the leader has heard of its successor.
+    local new = c:await_leader { other_than = old }
+    for _ = 1, 80 do
+      sleep(E / 10)
+      expect(witness.leader ~= old or witness.term < new.term, "nobody follows the old leader in the new term")
+    end
+  end,
+}

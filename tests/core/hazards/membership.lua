@@ -389,3 +389,17 @@ scenario "a learner that was sent entries, but has none of them, is not promoted
     c:heal()
   end,
 }
+
+scenario "membership: a learner that missed its removal stops" {
+  tags = { "membership" }, seeds = 3, cluster = { members = 3, learners = 1 }, network = { tcp = false },
+  run = function(c)
+    c:await_healthy()
+    local learner = c[4]
+    c:isolate(learner)
+    expect(c:remove_member(learner))
+    sleep(3 * E)
+    c:heal()
+    -- A learner never campaigns, so only the refusal of its question for the members tells it.
+    eventually(function() return not learner.alive end, { within = 30 * E })
+  end,
+}
