@@ -54,7 +54,7 @@ for _, backoff in ipairs { 1, 2 } do
 end
 
 scenario "elections: a deposed leader's queued entries keep their term" {
-  tags = { "elections" }, seeds = 3, cluster = { members = 5 }, network = { tcp = false },
+  tags = { "election" }, seeds = 3, cluster = { members = 5 }, network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local old = c:leader()

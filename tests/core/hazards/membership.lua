@@ -391,7 +391,7 @@ scenario "a learner that was sent entries, but has none of them, is not promoted
 }
 
 scenario "membership: a learner that missed its removal stops" {
-  tags = { "membership" }, seeds = 3, cluster = { members = 3, learners = 1 }, network = { tcp = false },
+  tags = { "hazards", "membership" }, seeds = 3, cluster = { members = 3, learners = 1 }, network = { tcp = false },
   run = function(c)
     c:await_healthy()
     local learner = c[4]

@@ -236,3 +236,24 @@ scenario "snapshot: the disk fills up while one is received" {
     expect(victim.alive, "the member restarts once there is space")
   end,
 }
+
+scenario "snapshot: a transfer that has lost a piece begins again" {
+  tags = { "snapshot" }, seeds = 3,
+  cluster = { snapshot_entries = 20, catchup_entries = 1 }, network = { tcp = false, bandwidth = 10*MiB },
+  run = function(c)
+    c:await_healthy()
+    local leader, lagging = c:leader(), c:followers()[1]
+    local cli = c:client { endpoints = leader }
+    c:isolate(lagging)
+    for i = 1, 25 do expect(cli:put("k" .. i, ("x"):rep(200*KiB))) end
+
+    local has_begun = false
+    at("after:receive SnapshotChunk", { member = lagging, nth = 1 }, function() has_begun = true end)
+    c:heal()
+    eventually(function() return has_begun end, { within = 30 * E, every = 1*ms })
+    c:cut(leader, lagging)
+    sleep(E / 10)
+    c:heal()
+    c:await_converged() -- Nobody writes, so the leader has no newer snapshot to send.
+  end,
+}
