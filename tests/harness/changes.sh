@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
 # What has changed since the base, for the linters. The base is a commit that has passed CI,
-# and each release moves it.
-base_commit=e9167709
+# and each release moves it at the latest.
+base_commit=dcf5fdba
 
 # changed_files [COMMIT]: also those that are not committed. Prints nothing without the history.
 # A file that has only moved, or whose includes have, is unchanged.
