@@ -374,7 +374,7 @@ scenario "a flapping partition" {
   cluster = { members = 5, snapshot_entries = 500, catchup_entries = 200 },
   run = function(c)
     c:await_leader { within = 10*s }
-    local l = common.load(c, { rate = 20 })
+    local l, began = common.load(c, { rate = 20 }), now()
     for flap = 1, 1000 do
       local order = shuffle(c:members())
       if random(2) == 1 then c:isolate(order[1]) else c:partition({ order[1], order[2] }, { order[3], order[4], order[5] }) end
@@ -384,7 +384,8 @@ scenario "a flapping partition" {
     end
     record("served", l.ok / l.offered)
     c:await_leader { within = 10*s }
-    c:await_converged { within = 20*s }
+    -- Each retransmission of a connection can meet another cut, so its backoff can grow as if the cut had lasted.
+    c:await_converged { within = 20*s + common.retransmission_wait(now() - began) }
   end,
 }
 
