@@ -374,7 +374,7 @@ scenario "a flapping partition" {
   cluster = { members = 5, snapshot_entries = 500, catchup_entries = 200 },
   run = function(c)
     c:await_leader { within = 10*s }
-    local l, began = common.load(c, { rate = 20 }), now()
+    local l = common.load(c, { rate = 20 })
     for flap = 1, 1000 do
       local order = shuffle(c:members())
       if random(2) == 1 then c:isolate(order[1]) else c:partition({ order[1], order[2] }, { order[3], order[4], order[5] }) end
@@ -384,8 +384,18 @@ scenario "a flapping partition" {
     end
     record("served", l.ok / l.offered)
     c:await_leader { within = 10*s }
-    -- Each retransmission of a connection can meet another cut, so its backoff can grow as if the cut had lasted.
-    c:await_converged { within = 20*s + common.retransmission_wait(now() - began) }
+
+    -- TCP's backoff can outlast the cuts if each retransmission has met one. The default wait allows for a pending
+    -- retransmission, and the 20 s count from the moment when the last connection has resumed.
+    local resumed, has_resumed = now(), {}
+    for _, point in ipairs { "receive MsgApp", "receive MsgHeartbeat", "receive MsgHeartbeatResp" } do
+      at(point, { every = 1 }, function(m, event)
+        local connection = ("%s %s %s"):format(point, m.name, event.peer)
+        if not has_resumed[connection] then has_resumed[connection], resumed = true, now() end
+      end)
+    end
+    c:await_converged()
+    expect(now() - resumed <= 20*s, "the members converge once their connections have resumed")
   end,
 }
 
