@@ -68,13 +68,13 @@ scenario "elections: a deposed leader's queued entries keep their term" {
     end
 
     old:disk { stall = 6 * E }
-    cli:async("put", "k", "1") -- Its sync blocks the leader's output.
+    cli:async("put", "k", "1") -- The sync of this write blocks the leader's output.
     sleep(E / 10)
-    cli:async("put", "k", "2") -- Its entry waits until the leader has heard of its successor.
+    cli:async("put", "k", "2") -- This write's entry waits until the leader has heard of its successor.
     local new = c:await_leader { other_than = old }
     for _ = 1, 80 do
       sleep(E / 10)
-      expect(witness.leader ~= old or witness.term < new.term, "nobody follows the old leader in the new term")
+      expect(witness.leader ~= old or witness.term < new.term, "the follower does not accept the old leader in the new term")
     end
   end,
 }

@@ -399,7 +399,7 @@ scenario "membership: a learner that missed its removal stops" {
     expect(c:remove_member(learner))
     sleep(3 * E)
     c:heal()
-    -- A learner never campaigns, so only the refusal of its question for the members tells it.
+    -- A learner never campaigns, so it learns of its removal only when a peer refuses its request for the members.
     eventually(function() return not learner.alive end, { within = 30 * E })
   end,
 }

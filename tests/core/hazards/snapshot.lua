@@ -254,6 +254,6 @@ scenario "snapshot: a transfer that has lost a piece begins again" {
     c:cut(leader, lagging)
     sleep(E / 10)
     c:heal()
-    c:await_converged() -- Nobody writes, so the leader has no newer snapshot to send.
+    c:await_converged() -- No client writes, so the leader has no newer snapshot to send.
   end,
 }
