@@ -74,7 +74,7 @@ scenario "elections: a deposed leader's queued entries keep their term" {
     local new = c:await_leader { other_than = old }
     for _ = 1, 80 do
       sleep(E / 10)
-      expect(witness.leader ~= old or witness.term < new.term, "the follower does not accept the old leader in the new term")
+      expect(witness.leader ~= old or witness.term < new.term, "the follower rejects the deposed leader")
     end
   end,
 }
