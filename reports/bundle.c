@@ -9,6 +9,7 @@
 #include "sim/base/compare.h"
 #include "sim/campaign/memory.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/text_stream.h"
 
 #include <dirent.h>
 #include <jansson.h>
@@ -206,12 +207,8 @@ static const char *put_known_files(const struct report_command *command, const c
 static bool put_readme(const struct report_command *commands, size_t count, const char *made,
                        const char *db_path, const char *to, FILE *sums)
 {
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    if (!out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     fputs("Faultline results, with the scripts that produced them:\n\n", out);
     for (size_t i = 0; i < count; i++) {
         fputs("    faultline", out);
@@ -235,9 +232,8 @@ static bool put_readme(const struct report_command *commands, size_t count, cons
     report_bundle_print_source(db_path, out);
     fprintf(out, "\nProvenance, with the commit of the authors' own clone:\n\n%s\n", made);
     report_bundle_list_files(db_path, out);
-    (void)fclose(out);
-    bool is_good =
-        put_file(to, "README", (struct base_bytes){.data = (const uint8_t *)text, .size = size}, sums);
+    char *text = campaign_text_close(&stream);
+    bool is_good = put_file(to, "README", base_bytes_of(text), sums);
     free(text);
     return is_good;
 }

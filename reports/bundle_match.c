@@ -12,6 +12,7 @@
 #include "sim/campaign/memory.h"
 #include "sim/campaign/options.h"
 #include "sim/campaign/plan.h"
+#include "sim/campaign/text_stream.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -253,14 +254,10 @@ static const char *field_or_unknown(const json_t *made, const char *key)
 
 char *report_bundle_made(const char *path)
 {
-    char *text = NULL;
-    size_t size = 0;
     char error[REPORT_TEXT_MAX];
     sqlite3 *db = NULL;
-    FILE *out = open_memstream(&text, &size);
-    if (!out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     char *made = report_db_open_for_reading(path, &db, error) ? report_db_made(db) : NULL;
     json_t *all = made ? json_loads(made, 0, NULL) : NULL;
     for (size_t i = 0; i < json_array_size(all); i++) {
@@ -273,8 +270,7 @@ char *report_bundle_made(const char *path)
     json_decref(all);
     free(made);
     (void)sqlite3_close(db);
-    (void)fclose(out);
-    return text;
+    return campaign_text_close(&stream);
 }
 
 /* --- runs --- */

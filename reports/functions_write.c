@@ -2,6 +2,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reports/functions.h"
 
+#include "reports/json_values.h"
 #include "reports/text.h"
 #include "sim/base/file_guard.h"
 #include "sim/base/memory.h"
@@ -144,14 +145,6 @@ void report_functions_html(const struct report_functions *functions, FILE *out)
     print_unmeasured(functions, "<p>Note: ", ".</p>", out);
 }
 
-static json_t *text_of(const char *text)
-{
-    char *clean = report_text_clean(text);
-    json_t *value = json_string(clean);
-    free(clean);
-    return value;
-}
-
 json_t *report_functions_json(const struct report_functions *functions)
 {
     json_t *all = json_array();
@@ -159,12 +152,13 @@ json_t *report_functions_json(const struct report_functions *functions)
         json_t *missed = json_array();
         for (size_t i = 0; i < package.count; i++) {
             if (!package.first[i].is_reached) {
-                json_array_append_new(missed, text_of(package.first[i].name));
+                json_array_append_new(missed, report_json_text(package.first[i].name));
             }
         }
-        json_array_append_new(all, json_pack("{sosIsIso}", "package", text_of(package.first->package),
-                                             "functions", (json_int_t)package.count, "reached",
-                                             (json_int_t)package.reached_count, "never_reached", missed));
+        json_array_append_new(all,
+                              json_pack("{sosIsIso}", "package", report_json_text(package.first->package),
+                                        "functions", (json_int_t)package.count, "reached",
+                                        (json_int_t)package.reached_count, "never_reached", missed));
     }
     return all;
 }

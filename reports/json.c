@@ -87,14 +87,6 @@ static json_t *text(const char *value)
     return report_json_text(value);
 }
 
-/* Text that is clean already and to be freed. */
-static json_t *own_text(char *value)
-{
-    json_t *string = json_string(value);
-    free(value);
-    return string;
-}
-
 static json_t *words(const char *const *values)
 {
     json_t *list = json_array();
@@ -281,7 +273,7 @@ static json_t *failures(const struct campaign *campaign, const struct campaign_t
         add_record(one, failure->finding);
         json_object_set_new(one, "drawn", text(failure->drawn ? failure->drawn : ""));
         json_object_set_new(one, "replay",
-                            own_text(report_text_replay(campaign, tally->scenario, failure->seed)));
+                            report_json_take(report_text_replay(campaign, tally->scenario, failure->seed)));
         json_object_set_new(one, "events", report_json_events(failure->events, failure->event_count));
         json_object_set_new(one, "why", report_json_reasons(failure->events, failure->event_count));
         if (campaign_rows_are_view(failure->events, failure->event_count)) {
@@ -656,7 +648,7 @@ static json_t *findings_of(const struct campaign *campaign)
         json_object_set_new(one, "sentence", text(finding->violation.sentence));
         add_record(one, finding->record);
         json_object_set_new(one, "replay",
-                            own_text(report_text_replay(campaign, finding->scenario, finding->seed)));
+                            report_json_take(report_text_replay(campaign, finding->scenario, finding->seed)));
         json_array_append_new(all, one);
     }
     free(findings);
@@ -683,7 +675,7 @@ static json_t *unfinished(const struct campaign *campaign)
 {
     json_t *all = json_array();
     for (size_t i = 0; i < report_text_unfinished_count(campaign); i++) {
-        json_array_append_new(all, own_text(report_text_unfinished(campaign, i)));
+        json_array_append_new(all, report_json_take(report_text_unfinished(campaign, i)));
     }
     return all;
 }

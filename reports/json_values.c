@@ -7,12 +7,16 @@
 
 #include <stdlib.h>
 
-json_t *report_json_text(const char *text)
+json_t *report_json_take(char *clean)
 {
-    char *clean = report_text_clean(text);
     json_t *string = json_string(clean);
     free(clean);
     return string;
+}
+
+json_t *report_json_text(const char *text)
+{
+    return report_json_take(report_text_clean(text));
 }
 
 json_t *report_json_sentence(const struct campaign_failure *failure)

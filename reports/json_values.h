@@ -9,6 +9,8 @@
 
 /* Any bytes, as a valid string. */
 json_t *report_json_text(const char *text);
+/* The same for a text that is clean already, which this function frees. */
+json_t *report_json_take(char *clean);
 /* The failure's sentence, with its clients named as in its timeline. */
 json_t *report_json_sentence(const struct campaign_failure *failure);
 /* [{time_ns member what}] */

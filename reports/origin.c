@@ -5,6 +5,7 @@
 #include "core/base/hash.h"
 #include "core/base/sha256.h"
 #include "reports/db/db_used_files.h"
+#include "reports/json_values.h"
 #include "reports/report.h"
 #include "reports/text.h"
 #include "sim/base/bulk_hash.h"
@@ -150,14 +151,6 @@ void report_sha256(struct base_bytes bytes, char out[REPORT_SHA256_MAX])
     }
 }
 
-static json_t *text_of(const char *text)
-{
-    char *clean = report_text_clean(text);
-    json_t *out = json_string(clean);
-    free(clean);
-    return out;
-}
-
 /* Omits the shard options, so that all shards record the same command. */
 static json_t *command_of(const struct report_words *words)
 {
@@ -170,7 +163,7 @@ static json_t *command_of(const struct report_words *words)
             json_array_append_new(all, json_string(word->option));
         }
         if (!is_part && report_option_has_value(word->option)) {
-            json_array_append_new(all, text_of(word->value));
+            json_array_append_new(all, report_json_text(word->value));
         }
     }
     return all;
@@ -235,12 +228,12 @@ char *report_origin_new(const struct campaign_plan *plan, const struct report_wo
     json_object_set_new(all, "seeds", seeds_of(words));
     const char *server = plan->file_count > 0 ? script_file_target(plan->files[0])->identity : NULL;
     if (server) {
-        json_object_set_new(all, "server", text_of(server));
+        json_object_set_new(all, "server", report_json_text(server));
     }
     const struct script_comparison *comparison =
         server ? script_file_target(plan->files[0])->choices.comparison : NULL;
     if (comparison) {
-        json_object_set_new(all, "base", text_of(comparison->targets[SCRIPT_BASE]->identity));
+        json_object_set_new(all, "base", report_json_text(comparison->targets[SCRIPT_BASE]->identity));
     }
     json_object_set_new(all, "scripts", scripts_of(plan));
     add_snapshots(all, plan);

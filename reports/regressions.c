@@ -4,6 +4,7 @@
 
 #include "reports/text.h"
 #include "sim/base/exhaustion.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/campaign/units.h"
 #include "sim/campaign/verdicts/command_reasons.h"
 
@@ -100,21 +101,14 @@ static void print_failing_reasons(const struct campaign_changes *changes, FILE *
 /* The console's text and the reasons, for free(). */
 static char *text_of(const struct campaign_changes *changes)
 {
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    if (!out) {
-        sim_out_of_memory();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     report_regressions_print(changes, out);
     if (changes->compared_count > 0 ||
         campaign_first_vanished(changes)) { /* Otherwise the first line is the reason. */
         print_failing_reasons(changes, out);
     }
-    if (fclose(out) != 0) {
-        sim_out_of_memory();
-    }
-    return text;
+    return campaign_text_close(&stream);
 }
 
 void report_regressions_html(const struct campaign_changes *changes, FILE *out)

@@ -6,6 +6,7 @@
 #include "reports/text.h"
 #include "sim/campaign/exhaust/map.h"
 #include "sim/campaign/findings.h"
+#include "sim/campaign/text_stream.h"
 
 #include <stdlib.h>
 
@@ -78,13 +79,8 @@ json_t *report_steps_json(const struct campaign *campaign, const struct campaign
 
 char *report_steps_text(const struct campaign *campaign, const struct campaign_tally *tally)
 {
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    if (!out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     exhaust_print(out, "", &campaign->options->plan, tally, TEXT_WINDOW_COUNT_MAX);
-    (void)fclose(out);
-    return text;
+    return campaign_text_close(&stream);
 }

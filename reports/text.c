@@ -4,11 +4,12 @@
 
 #include "reports/commands.h"
 #include "sim/base/memory.h"
+#include "sim/base/utf8.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/failure_text.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/check/markup.h"
-#include "sim/base/utf8.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -63,14 +64,10 @@ void report_text_markdown(FILE *out, const char *text)
 char *report_text_story(const struct campaign *campaign, const struct campaign_tally *tally,
                         const struct campaign_failure *failure)
 {
-    char *text = NULL;
-    size_t size = 0;
-    struct campaign_printer printer = {.out = open_memstream(&text, &size), .volume = CAMPAIGN_LOUD};
-    if (!printer.out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    struct campaign_printer printer = {.out = campaign_text_open(&stream), .volume = CAMPAIGN_LOUD};
     campaign_print_failure(&printer, &campaign->options->plan, tally, failure);
-    (void)fclose(printer.out);
+    char *text = campaign_text_close(&stream);
     char *clean = report_text_clean(text);
     free(text);
     return clean;

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/statistics/grid.h"
+#include "sim/campaign/text_stream.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -28,17 +29,12 @@ static void put_words(struct report_db *db, sqlite3_int64 scenario, const char *
 /* One line "x y" per point. */
 static char *curve_text(const struct script_curve *curve)
 {
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    if (!out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     for (uint32_t i = 0; i < curve->count; i++) {
         fprintf(out, "%.17g %.17g\n", curve->x[i], curve->y[i]);
     }
-    (void)fclose(out);
-    return text;
+    return campaign_text_close(&stream);
 }
 
 /* Stores the grid point or curve that an expectation compares with. */

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/db/db_state.h"
+#include "sim/campaign/text_stream.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -33,12 +34,8 @@ void report_db_put_views(struct report_db *db)
     static const char scenario[] =
         "s.file AS file, coalesce((SELECT word FROM word WHERE scenario = s.id AND kind = 'experiment'),"
         " s.name) AS scenario, ";
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    if (!out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     fprintf(out, "DROP VIEW IF EXISTS runs; DROP VIEW IF EXISTS measured; CREATE VIEW runs AS SELECT %s",
             scenario);
     put_axes(db, out);
@@ -54,7 +51,7 @@ void report_db_put_views(struct report_db *db)
     fputs("seed, metric.name AS metric, value, time_ns / 1e9 AS time_s FROM metric"
           " LEFT JOIN metric_time USING(scenario, seed, place) JOIN scenario AS s ON s.id = metric.scenario;",
           out);
-    (void)fclose(out);
+    char *text = campaign_text_close(&stream);
     report_db_execute(db, text);
     free(text);
 }

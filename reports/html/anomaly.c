@@ -5,6 +5,7 @@
 
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/check/finding/prose.h"
 #include "sim/check/models/models.h"
 #include "sim/world/options.h"
@@ -54,13 +55,9 @@ static char *draw(const struct check_finding *finding)
             anomaly.parties[anomaly.party_count++] = party_of(&finding->witness[slot]);
         }
     }
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    if (out) {
-        check_anomaly_write_svg(&anomaly, out);
-        (void)fclose(out);
-    }
+    struct campaign_text_stream stream;
+    check_anomaly_write_svg(&anomaly, campaign_text_open(&stream));
+    char *text = campaign_text_close(&stream);
     for (const struct check_party *party = anomaly.parties; party < anomaly.parties + anomaly.party_count;
          party++) {
         free(party->client);

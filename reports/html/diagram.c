@@ -7,6 +7,7 @@
 #include "reports/html/html_runs.h"
 #include "reports/html/page.h"
 #include "sim/base/exhaustion.h"
+#include "sim/campaign/text_stream.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -61,14 +62,10 @@ static char *dump(const json_t *value)
 char *report_diagram_draw(const struct campaign *campaign, const struct campaign_tally *tally,
                           const struct campaign_failure *failure)
 {
-    char *elements = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&elements, &size);
-    if (!out) {
-        sim_out_of_memory();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     write_elements(campaign, tally, failure, out);
-    (void)fclose(out);
+    char *elements = campaign_text_close(&stream);
     const char *at = elements;
     struct base_bytes about = next_content(&at);
     struct base_bytes events = next_content(&at);

@@ -3,6 +3,7 @@
 #include "reports/html/html.h"
 #include "reports/text.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/text_stream.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -17,18 +18,14 @@ static const char *text_of(const json_t *made, const char *key)
 static void write_command(const json_t *made, FILE *out)
 {
     const json_t *words = json_object_get(made, "command");
-    char *text = NULL;
-    size_t size = 0;
-    FILE *line = open_memstream(&text, &size);
-    if (!line) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    FILE *line = campaign_text_open(&stream);
     for (size_t i = 0; i < json_array_size(words); i++) {
         const char *word = json_string_value(json_array_get(words, i));
         fputs(i == 0 ? "" : " ", line);
         campaign_print_quoted(line, word ? word : "");
     }
-    (void)fclose(line);
+    char *text = campaign_text_close(&stream);
     report_text_escape(out, text);
     free(text);
 }

@@ -2,6 +2,7 @@
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
 #include "reports/text.h"
+#include "sim/base/memory.h"
 #include "sim/campaign/checkers.h"
 #include "sim/campaign/coverage.h"
 #include "sim/campaign/exhaust/plan.h"
@@ -291,10 +292,7 @@ static void write_frames(const struct campaign_tally *all, FILE *out)
 /* Sums over all scenarios, so a gap is a pair that no run covered. */
 void report_html_coverage(const struct campaign *campaign, FILE *out)
 {
-    struct campaign_tally *all = calloc(1, sizeof *all);
-    if (!all) {
-        abort();
-    }
+    struct campaign_tally *all = sim_allocate(sizeof *all);
     for (size_t i = 0; i < campaign->tally_count; i++) {
         const struct campaign_tally *tally = &campaign->tallies[i];
         all->is_server = tally->is_server && (i == 0 || all->is_server);

@@ -272,19 +272,13 @@ static json_t *words(void)
                      "requests", requests, "statuses", statuses);
 }
 
-static json_t *own_text(char *value)
-{
-    json_t *string = json_string(value);
-    free(value);
-    return string;
-}
-
 static json_t *drawn(const struct script_outcome *outcome)
 {
     json_t *all = json_array();
     for (uint32_t i = 0; i < outcome->drawn_count; i++) {
-        json_array_append_new(all, json_pack("[o,o]", own_text(report_text_clean(outcome->drawn[i].name)),
-                                             own_text(report_text_clean(outcome->drawn[i].value))));
+        json_array_append_new(all,
+                              json_pack("[o,o]", report_json_take(report_text_clean(outcome->drawn[i].name)),
+                                        report_json_take(report_text_clean(outcome->drawn[i].value))));
     }
     return all;
 }
@@ -298,7 +292,7 @@ static json_t *failure(const struct report_run *run)
     bool has_judge = report_run_has_judge(run);
     json_t *one = json_object();
     json_object_set_new(one, "lead", json_string(report_run_lead(run)));
-    json_object_set_new(one, "sentence", own_text(report_run_sentence(run)));
+    json_object_set_new(one, "sentence", report_json_take(report_run_sentence(run)));
     json_object_set_new(one, "is_hazard", json_boolean(run->failure->kind == CAMPAIGN_SHOWN));
     json_object_set_new(one, "why", report_json_reasons(run->failure->events, run->failure->event_count));
     if (has_judge) {
@@ -307,7 +301,7 @@ static json_t *failure(const struct report_run *run)
         json_object_set_new(one, "machine", json_integer(run->outcome->violation.machine));
         char *anomaly = report_anomaly_svg(run->failure);
         if (anomaly) {
-            json_object_set_new(one, "anomaly", own_text(anomaly));
+            json_object_set_new(one, "anomaly", report_json_take(anomaly));
         }
     }
     return one;
@@ -325,10 +319,11 @@ static json_t *story(const struct campaign_failure *failure)
         if (event->kind == CAMPAIGN_ROW_STATEMENT || event->kind == CAMPAIGN_ROW_REASON) {
             continue;
         }
-        json_array_append_new(all, json_pack("[I,I,s,o,b,b,b]", (json_int_t)event->time_ns, (json_int_t)event->number,
-                                             event->member, own_text(report_text_clean(event->text)),
-                                             campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE, event->is_marked,
-                                             event->is_restated));
+        json_array_append_new(all, json_pack("[I,I,s,o,b,b,b]", (json_int_t)event->time_ns,
+                                             (json_int_t)event->number, event->member,
+                                             report_json_take(report_text_clean(event->text)),
+                                             campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE,
+                                             event->is_marked, event->is_restated));
     }
     return all;
 }
@@ -340,7 +335,7 @@ static json_t *parted(const struct report_parted *parted)
         return json_null();
     }
     const struct sim_trace_difference *difference = &parted->difference;
-    json_t *one = json_pack("{s:o}", "other", own_text(report_text_clean(parted->other)));
+    json_t *one = json_pack("{s:o}", "other", report_json_take(report_text_clean(parted->other)));
     if (!parted->has_parted) {
         return one;
     }
@@ -353,13 +348,13 @@ static json_t *parted(const struct report_parted *parted)
         if (difference->line[side][0] != '\0') {
             (void)snprintf(line, sizeof line, "%s %s", member, difference->line[side]);
         }
-        json_array_append_new(lines, own_text(report_text_clean(line)));
+        json_array_append_new(lines, report_json_take(report_text_clean(line)));
     }
     for (size_t i = 0; i < parted->row_count; i++) {
         char member[CAMPAIGN_NAME_MAX];
         campaign_names_machine(parted->rows[i].machine, member);
         json_array_append_new(rows, json_pack("[I,s,o]", (json_int_t)parted->rows[i].time_ns, member,
-                                              own_text(report_text_clean(parted->rows[i].text))));
+                                              report_json_take(report_text_clean(parted->rows[i].text))));
     }
     uint64_t time_ns = difference->event[0].number > 0 ? difference->time_ns[0] : difference->time_ns[1];
     json_object_set_new(one, "time", json_integer((json_int_t)time_ns));
@@ -452,13 +447,13 @@ static json_t *about(const struct report_page *page)
     json_t *all = json_object();
     json_object_set_new(all, "schema", json_integer(SCHEMA));
     json_object_set_new(all, "faultline", json_string(report_version()));
-    json_object_set_new(all, "scenario", own_text(report_text_clean(run->scenario->name)));
-    json_object_set_new(all, "file", own_text(report_text_clean(run->scenario->file)));
+    json_object_set_new(all, "scenario", report_json_take(report_text_clean(run->scenario->name)));
+    json_object_set_new(all, "file", report_json_take(report_text_clean(run->scenario->file)));
     json_object_set_new(all, "line", json_integer(run->scenario->line));
     json_object_set_new(all, "system", system_of(run->outcome->account));
     json_object_set_new(all, "client_names", client_names(run->outcome->account));
     json_object_set_new(all, "seed", json_string(seed));
-    json_object_set_new(all, "replay", own_text(report_run_replay(run)));
+    json_object_set_new(all, "replay", report_json_take(report_run_replay(run)));
     json_object_set_new(all, "failure", failure(run));
     json_object_set_new(all, "source", report_page_source(run));
     json_object_set_new(all, "wrong_replies", report_page_wrong_replies(run));

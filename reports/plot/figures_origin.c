@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "reports/plot/figures_origin.h"
 
+#include "reports/json_values.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
 
@@ -9,14 +10,6 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-
-static json_t *text_of(const char *text)
-{
-    char *clean = report_text_clean(text);
-    json_t *out = json_string(clean);
-    free(clean);
-    return out;
-}
 
 char *report_figures_origin(const struct report_experiment *experiment, const struct campaign *campaign)
 {
@@ -26,9 +19,9 @@ char *report_figures_origin(const struct report_experiment *experiment, const st
     char seeds[64];
     (void)snprintf(seeds, sizeof seeds, "%" PRIu64 "..%" PRIu64, unit->seed_first, unit->seed_last);
     json_t *all = json_object();
-    json_object_set_new(all, "experiment", text_of(whole->name));
-    json_object_set_new(all, "file", text_of(whole->file));
-    json_object_set_new(all, "published", whole->source ? text_of(whole->source) : json_null());
+    json_object_set_new(all, "experiment", report_json_text(whole->name));
+    json_object_set_new(all, "file", report_json_text(whole->file));
+    json_object_set_new(all, "published", whole->source ? report_json_text(whole->source) : json_null());
     json_object_set_new(all, "seeds", json_string(seeds));
     json_object_set_new(all, "made", made ? made : json_array());
     char *text = json_dumps(all, JSON_SORT_KEYS | JSON_INDENT(1));

@@ -6,6 +6,7 @@
 #include "reports/text.h"
 #include "sim/base/encoding.h"
 #include "sim/campaign/memory.h"
+#include "sim/campaign/text_stream.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,16 +23,12 @@ struct grid {
 
 static void add(struct grid *grid, const char *text, const char *emphasis)
 {
-    char *escaped = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&escaped, &size);
-    if (!out) {
-        abort(); /* Out of memory. */
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     fputs(emphasis, out);
     report_text_markdown(out, text);
     fputs(emphasis, out);
-    (void)fclose(out);
+    char *escaped = campaign_text_close(&stream);
     size_t column = grid->count % grid->column_count;
     size_t width = sim_encoding_length(escaped);
     if (width > grid->widths[column] && width <= (column == 0 ? LABEL_WIDTH_MAX : CELL_WIDTH_MAX)) {

@@ -44,4 +44,16 @@ static inline bool sim_is_listed(const char *name, const char *const *list)
     return false;
 }
 
+/* The same for a list in one text, where a space follows each word. */
+static inline bool sim_has_word(const char *words, const char *word)
+{
+    size_t size = strlen(word);
+    for (; *words != '\0'; words = strchr(words, ' ') + 1) {
+        if (strncmp(words, word, size) == 0 && words[size] == ' ') {
+            return true;
+        }
+    }
+    return false;
+}
+
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/options.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/file_guard.h"
 #include "sim/campaign/exhaust/plan.h"
 #include "sim/campaign/known.h"
@@ -204,20 +205,9 @@ const struct campaign_option *campaign_option_named(const char *name)
     return NULL;
 }
 
-static bool lists(const char *words, const char *word)
-{
-    size_t size = strlen(word);
-    for (; *words != '\0'; words = strchr(words, ' ') + 1) {
-        if (strncmp(words, word, size) == 0 && words[size] == ' ') {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool campaign_option_is_taken(const struct campaign_option *option, const char *command)
 {
-    return lists(options[option->id].commands, command);
+    return sim_has_word(options[option->id].commands, command);
 }
 
 uint32_t campaign_options_of(const char *command, const struct campaign_option *out[CAMPAIGN_OPTIONS_MAX])
@@ -234,7 +224,7 @@ uint32_t campaign_options_of(const char *command, const struct campaign_option *
         out[own_slot] = option;
         for (const struct campaign_option *spelling = spellings; spelling < spellings + SPELLING_COUNT;
              spelling++) {
-            if (spelling->id == option->id && lists(spelling->commands, command)) {
+            if (spelling->id == option->id && sim_has_word(spelling->commands, command)) {
                 assert(count < CAMPAIGN_OPTIONS_MAX);
                 out[strcmp(spelling->name, option->name) == 0 ? own_slot : count++] = spelling;
             }

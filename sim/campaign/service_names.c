@@ -3,6 +3,7 @@
 #include "sim/campaign/service_names.h"
 
 #include "sim/base/memory.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/world/options.h"
 #include "sim/world/programs/services.h"
 
@@ -44,12 +45,8 @@ static const char *name_of(const struct campaign_service_names *names, const cha
 
 static char *rename_words(const struct campaign_service_names *names, const char *text)
 {
-    char *renamed = NULL;
-    size_t renamed_size = 0;
-    FILE *out = open_memstream(&renamed, &renamed_size);
-    if (!out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     while (*text != '\0') {
         size_t size = strspn(text, word_bytes);
         const char *name = name_of(names, text, size);
@@ -57,8 +54,7 @@ static char *rename_words(const struct campaign_service_names *names, const char
         (void)fprintf(out, "%.*s", name ? NAME_BYTES : (int)size, name ? name : text);
         text += size;
     }
-    (void)fclose(out);
-    return renamed;
+    return campaign_text_close(&stream);
 }
 
 static unsigned count_machines(const char *column)

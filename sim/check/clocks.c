@@ -96,10 +96,8 @@ static uint32_t split_at(struct check_clocks *clocks, uint64_t time_ns)
         return slot - 1;
     }
 
-    if (clocks->period_count == clocks->period_capacity) {
-        clocks->period_capacity = check_grown(clocks->period_capacity, clocks->period_count + 1);
-        clocks->periods = check_resize(clocks->periods, clocks->period_capacity, sizeof *clocks->periods);
-    }
+    clocks->periods = check_reserve(clocks->periods, &clocks->period_capacity, clocks->period_count + 1,
+                                    sizeof *clocks->periods);
     struct period *period = &clocks->periods[slot];
     memmove(period + 1, period, (clocks->period_count - slot) * sizeof *period);
     clocks->period_count++;

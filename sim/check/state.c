@@ -5,16 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-bool check_is_listed(const struct raft_id_set *ids, raft_id id)
-{
-    for (uint32_t slot = 0; slot < ids->count; slot++) {
-        if (ids->ids[slot] == id) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void check_cluster_free(struct check_cluster *cluster)
 {
     for (uint32_t slot = 0; slot < cluster->identity_count; slot++) {
@@ -149,11 +139,8 @@ struct check_identity *check_identity_of(struct check_cluster *cluster, raft_id 
     if (low < cluster->identity_count && cluster->identities[low]->id == id) {
         return cluster->identities[low];
     }
-    if (cluster->identity_count == cluster->identity_capacity) {
-        cluster->identity_capacity = check_grown(cluster->identity_capacity, cluster->identity_count + 1);
-        cluster->identities =
-            check_resize(cluster->identities, cluster->identity_capacity, sizeof(struct check_identity *));
-    }
+    cluster->identities = check_reserve(cluster->identities, &cluster->identity_capacity,
+                                        cluster->identity_count + 1, sizeof(struct check_identity *));
     memmove(&cluster->identities[low + 1], &cluster->identities[low],
             (cluster->identity_count - low) * sizeof(struct check_identity *));
     cluster->identities[low] = check_resize(NULL, 1, sizeof(struct check_identity));

@@ -4,28 +4,29 @@
 #ifndef SIM_CHECK_STATE_H
 #define SIM_CHECK_STATE_H
 
-#include "sim/check/raft/bootstrap.h"
-#include "sim/check/liveness/fault_free.h"
-#include "sim/check/liveness/catchup.h"
 #include "sim/check/check.h"
-#include "sim/check/raft/configuration.h"
-#include "sim/check/raft/election.h"
-#include "sim/check/service/history.h"
+#include "sim/check/id_sets.h"
+#include "sim/check/liveness/catchup.h"
+#include "sim/check/liveness/fault_free.h"
 #include "sim/check/liveness/leader_stability.h"
-#include "sim/check/service/lease.h"
-#include "sim/check/raft/lineage.h"
-#include "sim/check/service/lock.h"
-#include "sim/check/raft/membership.h"
-#include "sim/check/raft/disk_loss.h"
-#include "sim/check/service/overheard.h"
+#include "sim/check/liveness/log_retention.h"
 #include "sim/check/liveness/reply.h"
 #include "sim/check/liveness/retry_rate.h"
-#include "sim/check/service/service.h"
+#include "sim/check/raft/bootstrap.h"
+#include "sim/check/raft/configuration.h"
+#include "sim/check/raft/disk_loss.h"
+#include "sim/check/raft/election.h"
+#include "sim/check/raft/lineage.h"
+#include "sim/check/raft/membership.h"
 #include "sim/check/raft/sticky.h"
+#include "sim/check/service/history.h"
+#include "sim/check/service/lease.h"
+#include "sim/check/service/lock.h"
+#include "sim/check/service/overheard.h"
+#include "sim/check/service/service.h"
 #include "sim/check/service/store.h"
-#include "sim/check/table.h"
-#include "sim/check/liveness/log_retention.h"
 #include "sim/check/service/watch.h"
+#include "sim/check/table.h"
 
 enum {
     CHECK_VOTES_KEPT = 16, /* Promised votes remembered for each member id. */
@@ -279,8 +280,6 @@ struct check_cluster *check_cluster_make(struct check *check, uint64_t id);
 /* The cluster, or NULL when it was never heard of. */
 struct check_cluster *check_cluster_find(const struct check *check, uint64_t id);
 struct check_identity *check_identity_of(struct check_cluster *cluster, raft_id id);
-/* The judges' own: they ask the core for nothing that they judge it by. */
-bool check_is_listed(const struct raft_id_set *ids, raft_id id);
 
 static inline void check_arm(struct check *check, enum check_judge judge)
 {

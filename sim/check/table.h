@@ -7,6 +7,7 @@
 #include "core/base/alloc.h"
 #include "sim/base/memory.h"
 
+#include <assert.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -29,6 +30,17 @@ struct check_table {
 void *check_resize(void *block, size_t count, size_t size);
 /* The capacity that an array of `capacity` needs to hold `count`: doubled. */
 uint32_t check_grown(uint32_t capacity, uint32_t count);
+
+/* Returns `array` with room for `count` items, and never NULL. */
+static inline void *check_reserve(void *array, uint32_t *capacity, uint64_t count, size_t size)
+{
+    if (array && count <= *capacity) {
+        return array;
+    }
+    assert(count <= UINT32_MAX / 2);
+    *capacity = check_grown(*capacity, (uint32_t)count);
+    return check_resize(array, *capacity, size);
+}
 
 void check_table_release(struct check_table *table);
 /* Forget everything; memory that a busy run needed is kept. */

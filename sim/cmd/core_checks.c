@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
 #include "reports/report.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/campaign/command_line.h"
 #include "sim/campaign/names.h"
@@ -59,20 +60,13 @@ struct suite {
 
 static struct script_worlds *worlds; /* Per worker. */
 
-static bool has_tag(const struct script_scenario *check, const char *word)
-{
-    const char *const *tag = check->tags;
-    while (*tag && strcmp(*tag, word) != 0) {
-        tag++;
-    }
-    return *tag != NULL;
-}
-
 /* Does the core have the capability that the check needs? */
 static bool applies(const struct script_scenario *check, const struct fl_core *core)
 {
-    return (core->read || !has_tag(check, "read")) && (core->change || !has_tag(check, "change")) &&
-           (core->transfer || !has_tag(check, "transfer")) && (core->leave || !has_tag(check, "leave"));
+    return (core->read || !sim_is_listed("read", check->tags)) &&
+           (core->change || !sim_is_listed("change", check->tags)) &&
+           (core->transfer || !sim_is_listed("transfer", check->tags)) &&
+           (core->leave || !sim_is_listed("leave", check->tags));
 }
 
 static bool is_tiny(const struct suite *suite, const struct script_scenario *check)
@@ -190,7 +184,7 @@ static void work(void *context, uint64_t task, struct base_buffer *result)
     uint64_t seed = seed_of(suite, task);
     struct script_outcome outcome = {0};
     char difference[SENTENCE_MAX] = "";
-    if (has_tag(check, "twice")) {
+    if (sim_is_listed("twice", check->tags)) {
         run_twice(suite, check, seed, &outcome, difference, sizeof difference);
         /* The check before this one makes the same run, and reports its violation. */
         outcome.verdict = outcome.verdict == SCRIPT_VIOLATED ? SCRIPT_HELD : outcome.verdict;
@@ -288,7 +282,7 @@ static void close_check(struct suite *suite)
         print_failure(suite, check);
         suite->failed++;
         /* A contract violation would recur in every later check. */
-        suite->is_over = has_tag(check, "basis") || suite->judge == CHECK_ADAPTER;
+        suite->is_over = sim_is_listed("basis", check->tags) || suite->judge == CHECK_ADAPTER;
     } else {
         print_held(suite, check);
     }

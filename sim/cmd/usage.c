@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/cmd/usage.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/console.h"
 #include "sim/campaign/arguments.h"
 #include "sim/campaign/text_stream.h"
@@ -67,17 +68,6 @@ struct options {
     const struct campaign_option *items[OPTIONS_MAX];
     uint32_t count;
 };
-
-static bool lists(const char *words, const char *name)
-{
-    size_t size = strlen(name);
-    for (; *words; words = strchr(words, ' ') + 1) {
-        if (strncmp(words, name, size) == 0 && words[size] == ' ') {
-            return true;
-        }
-    }
-    return false;
-}
 
 static struct options options_of(const struct cmd *command)
 {
@@ -274,7 +264,7 @@ static void print_summary(const struct options *options, const struct summary *s
     for (uint32_t i = 0; i < options->count; i++) {
         const struct campaign_option *option = options->items[i];
         listed_count += option->help != NULL;
-        if (option->help && lists(summary->options, option->name)) {
+        if (option->help && sim_has_word(summary->options, option->name)) {
             (void)sim_console_print(stdout, SUMMARY_WIDTH + 3, "  %s %-*s %s", option->name,
                                     SUMMARY_WIDTH - (int)strlen(option->name) - 1,
                                     option->takes ? option->takes : "", option->help);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #define _POSIX_C_SOURCE 200809L
+#include "sim/campaign/text_stream.h"
 #include "sim/cmd/cmd.h"
 
 #include "sim/campaign/memory.h"
@@ -43,12 +44,8 @@ static void print_absolute_paths(FILE *out, const char *paths, const char *folde
 static void add_user_value(struct report_command *command, const struct campaign_option *option,
                            const char *value, const char *folder)
 {
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
-    if (!out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    FILE *out = campaign_text_open(&stream);
     bool is_driver = option->role == ROLE_DRIVER && strcmp(value, "etcd") != 0;
     if (is_driver && cmd_find_driver(value)) {
         value = cmd_find_driver(value);
@@ -71,7 +68,7 @@ static void add_user_value(struct report_command *command, const struct campaign
     } else {
         fputs(value, out);
     }
-    (void)fclose(out);
+    char *text = campaign_text_close(&stream);
     cmd_verify_add_word(command, option->name);
     cmd_verify_add_word(command, text);
     free(text);

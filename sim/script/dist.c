@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/dist.h"
 
+#include "sim/script/fields.h"
 #include "sim/script/percentiles.h"
 #include "sim/script/value.h"
 
@@ -200,8 +201,7 @@ int script_dist_make(lua_State *lua, enum sim_dist_kind kind)
     struct sim_dist *made = lua_newuserdatauv(lua, sizeof *made, 0);
     *made = dist;
     (void)luaL_newmetatable(lua, dist_name);
-    lua_pushboolean(lua, 0);
-    lua_setfield(lua, -2, "__metatable");
+    script_field_flag(lua, "__metatable", 0);
     (void)lua_setmetatable(lua, -2);
     return 1;
 }

@@ -4,6 +4,7 @@
 #include "sim/base/nearest.h"
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/condition.h"
+#include "sim/script/fields.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/script.h"
@@ -219,8 +220,7 @@ void script_class_open(lua_State *lua, const struct script_class *class)
     lua_newtable(lua);
     luaL_setfuncs(lua, class->methods, 0);
     for (size_t i = 0; i < class->field_count; i++) {
-        lua_pushinteger(lua, (lua_Integer)i);
-        lua_setfield(lua, -2, class->fields[i]);
+        script_field_integer(lua, class->fields[i], (lua_Integer)i);
     }
     add_metamethod(lua, class, "__index", on_index);
     add_metamethod(lua, class, "__newindex", on_newindex);
@@ -229,8 +229,7 @@ void script_class_open(lua_State *lua, const struct script_class *class)
         add_metamethod(lua, class, "__len", on_len);
     }
     lua_rawsetp(lua, LUA_REGISTRYINDEX, class);
-    lua_pushboolean(lua, 0);
-    lua_setfield(lua, -2, "__metatable");
+    script_field_flag(lua, "__metatable", 0);
     lua_pop(lua, 1);
 }
 

@@ -5,30 +5,10 @@
 
 #include "sim/campaign/findings.h"
 #include "sim/campaign/print.h"
+#include "sim/campaign/text_stream.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
-
-struct text {
-    FILE *out;
-    char *bytes;
-    size_t size;
-};
-
-static FILE *text_open(struct text *text)
-{
-    text->out = open_memstream(&text->bytes, &text->size);
-    if (!text->out) {
-        abort();
-    }
-    return text->out;
-}
-
-static char *text_close(struct text *text)
-{
-    (void)fclose(text->out);
-    return text->bytes;
-}
 
 const char *exhaust_status_word(enum exhaust_status status)
 {
@@ -58,9 +38,9 @@ static void print_step(FILE *out, const struct sim_step *step)
 
 char *exhaust_step_text(const struct sim_step *step)
 {
-    struct text text;
-    print_step(text_open(&text), step);
-    return text_close(&text);
+    struct campaign_text_stream text;
+    print_step(campaign_text_open(&text), step);
+    return campaign_text_close(&text);
 }
 
 static void print_counts(FILE *out, const struct exhaust_counts *counts, const char *noun)
@@ -78,8 +58,8 @@ static void print_counts(FILE *out, const struct exhaust_counts *counts, const c
 
 char *exhaust_summary_text(const struct exhaust_map *map)
 {
-    struct text text;
-    FILE *out = text_open(&text);
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
     if (map->levels[0].total > 0) {
         print_counts(out, &map->levels[0], "steps");
     }
@@ -90,13 +70,13 @@ char *exhaust_summary_text(const struct exhaust_map *map)
         fprintf(out, "%" PRIu32 " %s not explored: the run has no step, or does not hold without a fault\n",
                 map->unexplored_count, map->unexplored_count == 1 ? "seed was" : "seeds were");
     }
-    return text_close(&text);
+    return campaign_text_close(&text);
 }
 
 char *exhaust_window_text(const struct exhaust_map *map, const struct exhaust_window *window)
 {
-    struct text text;
-    FILE *out = text_open(&text);
+    struct campaign_text_stream text;
+    FILE *out = campaign_text_open(&text);
     bool kills = sim_step_fault_kills(window->kind);
     fprintf(out, "%s: %s", exhaust_status_word(window->result.status), sim_step_fault_name(window->kind));
     if (window->kind != SIM_STEP_BLACKOUT) {
@@ -114,7 +94,7 @@ char *exhaust_window_text(const struct exhaust_map *map, const struct exhaust_wi
     if (window->result.finding > 0) {
         fprintf(out, "  %s\n", map->tally->findings[window->result.finding - 1].signature);
     }
-    return text_close(&text);
+    return campaign_text_close(&text);
 }
 
 static void print_lines(FILE *out, const char *indent, char *take_text)

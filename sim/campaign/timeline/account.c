@@ -3,6 +3,7 @@
 #include "sim/campaign/timeline/account.h"
 
 #include "sim/base/memory.h"
+#include "sim/campaign/text_stream.h"
 #include "sim/campaign/timeline/cluster_state.h"
 #include "sim/campaign/timeline/holds.h"
 #include "sim/campaign/timeline/moments.h"
@@ -438,12 +439,8 @@ char *campaign_account_omissions(const struct campaign_story *timeline, const st
         return text;
     }
 
-    char *text = NULL;
-    size_t size = 0;
-    struct clauses clauses = {.out = open_memstream(&text, &size)};
-    if (!clauses.out) {
-        abort();
-    }
+    struct campaign_text_stream stream;
+    struct clauses clauses = {.out = campaign_text_open(&stream)};
     if (!knows_faults(timeline)) {
         fputs("the faults in effect are unknown, since the run had too many to record",
               next_clause(&clauses));
@@ -457,7 +454,7 @@ char *campaign_account_omissions(const struct campaign_story *timeline, const st
                 trail->omitted_line_count, trail->omitted_line_count == 1 ? " is" : "s are");
     }
 
-    (void)fclose(clauses.out);
+    char *text = campaign_text_close(&stream);
     if (clauses.count == 0) {
         free(text);
         return NULL;

@@ -98,10 +98,7 @@ static struct base_bytes slice(const struct check_data *data, size_t from)
 
 static inline uint32_t add(struct check_data *data, enum check_datum_kind kind, uint32_t line)
 {
-    if (data->count == data->capacity) {
-        data->capacity = check_grown(data->capacity, data->count + 1);
-        data->all = check_resize(data->all, data->capacity, sizeof data->all[0]);
-    }
+    data->all = check_reserve(data->all, &data->capacity, data->count + 1, sizeof data->all[0]);
     data->all[data->count] =
         (struct check_datum){.kind = kind, .line = line, .first = CHECK_DATUM_NONE, .next = CHECK_DATUM_NONE};
     return data->count++;

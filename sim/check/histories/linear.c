@@ -94,10 +94,7 @@ static struct deadline *settle_outcomes(const struct sorted *sorted, const struc
             if (!sorted->acts[act].is_settled) {
                 continue;
             }
-            if (*count == capacity) {
-                capacity = check_grown(capacity, *count + 1);
-                deadlines = check_resize(deadlines, capacity, sizeof *deadlines);
-            }
+            deadlines = check_reserve(deadlines, &capacity, *count + 1, sizeof *deadlines);
             deadlines[(*count)++] = (struct deadline){sorted->acts[act].returned, act};
         }
     }

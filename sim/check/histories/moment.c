@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/moment.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,16 +15,11 @@ int check_moment_compare(struct check_moment a, struct check_moment b)
     return a.billionths < b.billionths ? -1 : a.billionths > b.billionths;
 }
 
-static bool is_digit(uint8_t c)
-{
-    return c >= '0' && c <= '9';
-}
-
 /* Parses a fraction as billionths, ignoring digits after the ninth. */
 static size_t read_fraction(struct base_bytes text, size_t at, uint32_t *billionths)
 {
     uint32_t worth = BILLION / 10;
-    for (*billionths = 0; at < text.size && is_digit(text.data[at]); at++, worth /= 10) {
+    for (*billionths = 0; at < text.size && isdigit(text.data[at]); at++, worth /= 10) {
         *billionths += worth * (uint32_t)(text.data[at] - '0');
     }
     return at;
@@ -34,7 +30,7 @@ static bool read_decimal(struct base_bytes text, struct check_moment *moment)
     bool is_negative = text.size > 0 && text.data[0] == '-';
     size_t at = is_negative;
     uint64_t whole = 0;
-    for (; at < text.size && is_digit(text.data[at]); at++) {
+    for (; at < text.size && isdigit(text.data[at]); at++) {
         if (whole > (uint64_t)INT64_MAX / 10 - 1) {
             *moment = (struct check_moment){.whole = INT64_MAX}; /* Effectively never. */
             return true;
@@ -56,7 +52,7 @@ static bool read_decimal(struct base_bytes text, struct check_moment *moment)
 static bool read_float(struct base_bytes text, struct check_moment *moment)
 {
     char copy[40] = "";
-    if (text.size == 0 || text.size >= sizeof copy || !(is_digit(text.data[0]) || text.data[0] == '-')) {
+    if (text.size == 0 || text.size >= sizeof copy || !(isdigit(text.data[0]) || text.data[0] == '-')) {
         return false;
     }
     memcpy(copy, text.data, text.size);
@@ -76,7 +72,7 @@ static bool read_digits(struct base_bytes text, size_t at, size_t count, int64_t
 {
     *out = 0;
     for (size_t i = 0; i < count; i++) {
-        if (at + i >= text.size || !is_digit(text.data[at + i])) {
+        if (at + i >= text.size || !isdigit(text.data[at + i])) {
             return false;
         }
         *out = *out * 10 + (text.data[at + i] - '0');

@@ -11,10 +11,8 @@ void check_order_release(struct check_order *order)
 
 void check_order_add(struct check_order *order, struct check_moment time, uint32_t call, bool is_return)
 {
-    if (order->count == order->capacity) {
-        order->capacity = check_grown(order->capacity, order->count + 1);
-        order->instants = check_resize(order->instants, order->capacity, sizeof order->instants[0]);
-    }
+    order->instants =
+        check_reserve(order->instants, &order->capacity, order->count + 1, sizeof order->instants[0]);
     order->instants[order->count++] = (struct check_instant){time, call, is_return};
 }
 

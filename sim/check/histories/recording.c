@@ -32,10 +32,8 @@ static uint32_t intern(struct check_values *values, struct check_value value)
     if (slot != CHECK_TABLE_NONE) {
         return slot;
     }
-    if (values->count == values->capacity) {
-        values->capacity = check_grown(values->capacity, values->count + 1);
-        values->values = check_resize(values->values, values->capacity, sizeof values->values[0]);
-    }
+    values->values =
+        check_reserve(values->values, &values->capacity, values->count + 1, sizeof values->values[0]);
     check_table_add(&values->table, key, values->count);
     values->values[values->count] = value;
     return values->count++;
@@ -93,11 +91,8 @@ void check_recording_release(struct check_recording *recording)
 
 struct check_operation *check_recording_add(struct check_recording *recording)
 {
-    if (recording->count == recording->capacity) {
-        recording->capacity = check_grown(recording->capacity, recording->count + 1);
-        recording->operations =
-            check_resize(recording->operations, recording->capacity, sizeof recording->operations[0]);
-    }
+    recording->operations = check_reserve(recording->operations, &recording->capacity, recording->count + 1,
+                                          sizeof recording->operations[0]);
     struct check_operation *operation = &recording->operations[recording->count++];
     *operation = (struct check_operation){.returned = CHECK_NEVER};
     return operation;

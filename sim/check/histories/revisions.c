@@ -8,10 +8,8 @@
 
 struct check_revised *check_revisions_add(struct check_revisions *revisions)
 {
-    if (revisions->count == revisions->capacity) {
-        revisions->capacity = check_grown(revisions->capacity, revisions->count + 1);
-        revisions->calls = check_resize(revisions->calls, revisions->capacity, sizeof revisions->calls[0]);
-    }
+    revisions->calls = check_reserve(revisions->calls, &revisions->capacity, revisions->count + 1,
+                                     sizeof revisions->calls[0]);
     struct check_revised *call = &revisions->calls[revisions->count++];
     *call = (struct check_revised){.returned = CHECK_NEVER};
     return call;
@@ -19,11 +17,8 @@ struct check_revised *check_revisions_add(struct check_revisions *revisions)
 
 uint32_t check_revisions_add_name(struct check_revisions *revisions, struct base_bytes text, uint32_t key)
 {
-    if (revisions->name_count == revisions->name_capacity) {
-        revisions->name_capacity = check_grown(revisions->name_capacity, revisions->name_count + 1);
-        revisions->names =
-            check_resize(revisions->names, revisions->name_capacity, sizeof revisions->names[0]);
-    }
+    revisions->names = check_reserve(revisions->names, &revisions->name_capacity, revisions->name_count + 1,
+                                     sizeof revisions->names[0]);
     uint8_t *copy = check_resize(NULL, text.size + 1, 1);
     if (text.size > 0) {
         memcpy(copy, text.data, text.size);

@@ -171,10 +171,8 @@ static uint32_t kind_of(struct check_search *search, uint32_t number)
     if (kind != CHECK_TABLE_NONE) {
         return kind;
     }
-    if (search->open_count == search->open_room) {
-        search->open_room = check_grown(search->open_room, search->open_count + 1);
-        search->opens = check_resize(search->opens, search->open_room, sizeof search->opens[0]);
-    }
+    search->opens =
+        check_reserve(search->opens, &search->open_room, search->open_count + 1, sizeof search->opens[0]);
     check_table_add(&search->open_table, key, search->open_count);
     search->opens[search->open_count] = (struct check_open){.act = number};
     return search->open_count++;
@@ -491,10 +489,8 @@ static void start(struct check_search *search, uint32_t at, uint32_t state)
 static void push(struct check_search *search, const uint64_t *row)
 {
     size_t width = search->now.shape.width;
-    if ((search->stack_count + 1) * width > search->stack_room) {
-        search->stack_room = check_grown(search->stack_room, (uint32_t)((search->stack_count + 1) * width));
-        search->stack = check_resize(search->stack, search->stack_room, sizeof search->stack[0]);
-    }
+    search->stack = check_reserve(search->stack, &search->stack_room,
+                                  (uint32_t)((search->stack_count + 1) * width), sizeof search->stack[0]);
     memcpy(search->stack + search->stack_count++ * width, row, width * sizeof *row);
 }
 

@@ -170,10 +170,7 @@ static bool read_offset(struct check_steps *steps, const struct check_datum *dat
 
 static struct check_step *add_step(struct check_steps *steps, enum check_step_kind kind, int64_t key)
 {
-    if (steps->count == steps->capacity) {
-        steps->capacity = check_grown(steps->capacity, steps->count + 1);
-        steps->all = check_resize(steps->all, steps->capacity, sizeof *steps->all);
-    }
+    steps->all = check_reserve(steps->all, &steps->capacity, steps->count + 1, sizeof *steps->all);
     steps->all[steps->count] = (struct check_step){.kind = kind, .key = key};
     return &steps->all[steps->count++];
 }
@@ -474,10 +471,8 @@ bool check_steps_read(struct check_steps *steps, struct check_data *data, const 
     steps->event = event;
     steps->count = steps->number_count = 0;
     steps->is_drain = false;
-    if (steps->number_capacity <= data->count) {
-        steps->number_capacity = check_grown(steps->number_capacity, data->count + 1);
-        steps->numbers = check_resize(steps->numbers, steps->number_capacity, sizeof *steps->numbers);
-    }
+    steps->numbers =
+        check_reserve(steps->numbers, &steps->number_capacity, data->count + 1, sizeof *steps->numbers);
     if (steps->model == CHECK_TXN_LIST_APPEND) {
         return read_rows(steps, is_list(event->result) ? event->result : event->value);
     }

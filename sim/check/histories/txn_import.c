@@ -147,10 +147,8 @@ static uint32_t invoke(struct check_txn_import *import, const struct check_event
     }
     import->is_open_ended |= start.is_final || (extras->id && extras->final);
     uint32_t slot = check_txns_invoke(import->txns, &start, import->steps.all, import->steps.count);
-    if (slot == import->origin_capacity) {
-        import->origin_capacity = check_grown(import->origin_capacity, slot + 1);
-        import->origins = check_resize(import->origins, import->origin_capacity, sizeof *import->origins);
-    }
+    import->origins =
+        check_reserve(import->origins, &import->origin_capacity, slot + 1, sizeof *import->origins);
     import->origins[slot] = (struct check_origin){.text = import->text,
                                                   .line = event->line,
                                                   .next = NONE,

@@ -15,12 +15,6 @@ void check_leading_heard(uint64_t now, struct check_member *member, const struct
     }
 }
 
-static bool is_member(const struct raft_conf_state *state, raft_id id)
-{
-    return check_is_listed(&state->voters, id) || check_is_listed(&state->learners, id) ||
-           check_is_listed(&state->voters_outgoing, id);
-}
-
 void check_leading_joined(uint64_t now, struct check_member *member)
 {
     const struct raft_conf_state *before = &member->standing.before;
@@ -28,7 +22,7 @@ void check_leading_joined(uint64_t now, struct check_member *member)
     for (uint32_t i = 0; i < 2 && before->voters.count > 0; i++) {
         for (uint32_t slot = 0; slot < sets[i]->count; slot++) {
             raft_id id = sets[i]->ids[slot];
-            if (!is_member(before, id)) {
+            if (!check_is_configured(before, id)) {
                 member->answered[id % RAFT_MEMBERS_MAX] = (struct check_answered){.id = id, .time_ns = now};
             }
         }

@@ -51,10 +51,8 @@ void check_questions_add(struct check_questions *questions, const struct check_q
     if (before) {
         check_questions_take(questions, before);
     }
-    if (questions->count == questions->capacity) {
-        questions->capacity = check_grown(questions->capacity, questions->count + 1);
-        questions->list = check_resize(questions->list, questions->capacity, sizeof questions->list[0]);
-    }
+    questions->list =
+        check_reserve(questions->list, &questions->capacity, questions->count + 1, sizeof questions->list[0]);
     struct check_question question = *asked;
     question.key = key_of(asked->member, asked->client, asked->id);
     check_table_add(&questions->table, question.key, questions->count);

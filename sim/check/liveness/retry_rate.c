@@ -45,10 +45,8 @@ static struct check_habit *counter_of(struct check_restraint *restraint, uint32_
     if (slot != CHECK_TABLE_NONE) {
         return &restraint->habits[slot];
     }
-    if (restraint->count == restraint->capacity) {
-        restraint->capacity = check_grown(restraint->capacity, restraint->count + 1);
-        restraint->habits = check_resize(restraint->habits, restraint->capacity, sizeof restraint->habits[0]);
-    }
+    restraint->habits = check_reserve(restraint->habits, &restraint->capacity, restraint->count + 1,
+                                      sizeof restraint->habits[0]);
     check_table_add(&restraint->table, key, restraint->count);
     restraint->habits[restraint->count] = (struct check_habit){.since_ns = now};
     return &restraint->habits[restraint->count++];

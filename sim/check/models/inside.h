@@ -125,8 +125,6 @@ static inline int64_t check_step_offset(const struct check_txns *txns, const str
 
 /* txns.c */
 
-/* Returns `array` with room for `count` items. */
-void *check_reserve(void *array, uint32_t *capacity, uint64_t count, size_t size);
 enum { CHECK_FILL_NONE = 0xff }; /* Every byte of CHECK_TXN_NONE. */
 /* An array of `count` numbers whose bytes are all `fill`: 0 or CHECK_FILL_NONE. */
 uint32_t *check_numbers_new(size_t count, int fill);

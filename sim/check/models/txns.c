@@ -14,16 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-void *check_reserve(void *array, uint32_t *capacity, uint64_t count, size_t size)
-{
-    if (array && count <= *capacity) {
-        return array;
-    }
-    assert(count <= UINT32_MAX / 2);
-    *capacity = check_grown(*capacity, (uint32_t)count);
-    return check_resize(array, *capacity, size);
-}
-
 uint32_t *check_numbers_new(size_t count, int fill)
 {
     return memset(check_resize(NULL, count + 1, sizeof(uint32_t)), fill, (count + 1) * sizeof(uint32_t));

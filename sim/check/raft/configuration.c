@@ -27,30 +27,11 @@ void check_configuration_state(struct check_member *member, const struct raft_co
     standing->is_told = true;
 }
 
-static bool is_same_set(const struct raft_id_set *a, const struct raft_id_set *b)
-{
-    if (a->count != b->count) {
-        return false;
-    }
-    for (uint32_t slot = 0; slot < a->count; slot++) {
-        if (!check_is_listed(b, a->ids[slot])) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static bool is_same(const struct raft_conf_state *a, const struct raft_conf_state *b)
 {
-    return is_same_set(&a->voters, &b->voters) && is_same_set(&a->learners, &b->learners) &&
-           is_same_set(&a->voters_outgoing, &b->voters_outgoing) &&
-           is_same_set(&a->learners_next, &b->learners_next);
-}
-
-static bool has(const struct raft_conf_state *state, raft_id id)
-{
-    return check_is_listed(&state->voters, id) || check_is_listed(&state->voters_outgoing, id) ||
-           check_is_listed(&state->learners, id);
+    return check_is_same_set(&a->voters, &b->voters) && check_is_same_set(&a->learners, &b->learners) &&
+           check_is_same_set(&a->voters_outgoing, &b->voters_outgoing) &&
+           check_is_same_set(&a->learners_next, &b->learners_next);
 }
 
 /* The slot of the last epoch at or before `index`, plus one; 0: there is none. */
@@ -71,10 +52,7 @@ raft_index check_configuration_last(const struct check_epochs *epochs, raft_inde
 
 static void insert(struct check_epochs *epochs, uint32_t slot, const struct check_epoch *epoch)
 {
-    if (epochs->count == epochs->capacity) {
-        epochs->capacity = check_grown(epochs->capacity, epochs->count + 1);
-        epochs->list = check_resize(epochs->list, epochs->capacity, sizeof epochs->list[0]);
-    }
+    epochs->list = check_reserve(epochs->list, &epochs->capacity, epochs->count + 1, sizeof epochs->list[0]);
     memmove(&epochs->list[slot + 1], &epochs->list[slot], (epochs->count - slot) * sizeof epochs->list[0]);
     epochs->list[slot] = *epoch;
     epochs->count++;
@@ -104,11 +82,11 @@ static void judge_return(struct check *check, uint64_t now, struct check_member 
     for (uint32_t set = 0; set < 2 && slot > 0; set++) {
         for (uint32_t i = 0; i < sets[set]->count; i++) {
             raft_id id = sets[set]->ids[i];
-            if (has(before, id) || has(&epochs->list[slot - 1].state, id)) {
+            if (check_is_configured(before, id) || check_is_configured(&epochs->list[slot - 1].state, id)) {
                 continue;
             }
             for (uint32_t earlier = 0; earlier < slot; earlier++) {
-                if (has(&epochs->list[earlier].state, id)) {
+                if (check_is_configured(&epochs->list[earlier].state, id)) {
                     check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
                                 "member id reused: the removed member %" PRIx64
                                 " is added again by entry %" PRIu64,
@@ -256,7 +234,7 @@ void check_configuration_joined(struct check *check, uint64_t now, struct check_
     bool was_in = false;
     for (uint32_t slot = 0; slot < epochs->count; slot++) {
         const struct check_epoch *epoch = &epochs->list[slot];
-        bool is_in = has(&epoch->state, id);
+        bool is_in = check_is_configured(&epoch->state, id);
         if (was_in && !is_in && epoch->time_ns < member->started_ns &&
             is_known(check, member, epoch->index)) {
             check_found(check, member->cluster, CHECK_REMOVED, now, member->number,
@@ -280,7 +258,7 @@ bool check_configuration_is_out(const struct check *check, const struct check_me
             continue;
         }
         /* A cluster that was forced begins without the others, and says so to them. */
-        if ((epochs->count > 0 && !has(&epochs->list[epochs->count - 1].state, id)) ||
+        if ((epochs->count > 0 && !check_is_configured(&epochs->list[epochs->count - 1].state, id)) ||
             (cluster->parent && cluster != member->cluster)) {
             return true;
         }

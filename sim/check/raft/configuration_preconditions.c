@@ -8,14 +8,10 @@
 #include <assert.h>
 #include <inttypes.h>
 
-static bool is_same_set(const struct raft_id_set *a, const struct raft_id_set *b)
-{
-    return a->count == b->count && memcmp(a->ids, b->ids, a->count * sizeof a->ids[0]) == 0;
-}
-
 static bool has_same_voters(const struct raft_conf_state *a, const struct raft_conf_state *b)
 {
-    return is_same_set(&a->voters, &b->voters) && is_same_set(&a->voters_outgoing, &b->voters_outgoing);
+    return check_is_same_set(&a->voters, &b->voters) &&
+           check_is_same_set(&a->voters_outgoing, &b->voters_outgoing);
 }
 
 static bool holds(const struct check_member *member, const struct check_epoch *epoch)
@@ -88,10 +84,7 @@ void check_preconditions_configuration(struct check_member *member)
         return;
     }
 
-    if (led->count == led->capacity) {
-        led->capacity = check_grown(led->capacity, led->count + 1);
-        led->list = check_resize(led->list, led->capacity, sizeof led->list[0]);
-    }
+    led->list = check_reserve(led->list, &led->capacity, led->count + 1, sizeof led->list[0]);
     led->list[led->count++] = (struct check_epoch){.index = member->log.index,
                                                    .term = member->log.term,
                                                    .machine = member->number,

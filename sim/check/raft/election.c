@@ -84,10 +84,8 @@ void check_election_won(struct check *check, uint64_t now, struct check_member *
     }
     check_declaration(check, now, member);
     judge_majority(check, now, member);
-    if (election->count == election->capacity) {
-        election->capacity = check_grown(election->capacity, election->count + 1);
-        election->reigns = check_resize(election->reigns, election->capacity, sizeof election->reigns[0]);
-    }
+    election->reigns =
+        check_reserve(election->reigns, &election->capacity, election->count + 1, sizeof election->reigns[0]);
     memmove(&election->reigns[slot + 1], &election->reigns[slot],
             (election->count - slot) * sizeof election->reigns[0]);
     election->reigns[slot] =

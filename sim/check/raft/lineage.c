@@ -93,10 +93,7 @@ static struct check_line *insert(struct check_lineage *lineage, raft_term term, 
 
 static void push(struct check_line *line, uint64_t digest)
 {
-    if (line->count == line->capacity) {
-        line->capacity = check_grown(line->capacity, line->count + 1);
-        line->digests = check_resize(line->digests, line->capacity, sizeof line->digests[0]);
-    }
+    line->digests = check_reserve(line->digests, &line->capacity, line->count + 1, sizeof line->digests[0]);
     line->digests[line->count++] = digest;
 }
 

@@ -264,11 +264,8 @@ static void note_boundary(struct check_cluster *cluster, raft_term term, raft_in
             return;
         }
     }
-    if (cluster->boundary_count == cluster->boundary_capacity) {
-        cluster->boundary_capacity = check_grown(cluster->boundary_capacity, cluster->boundary_count + 1);
-        cluster->boundaries =
-            check_resize(cluster->boundaries, cluster->boundary_capacity, sizeof cluster->boundaries[0]);
-    }
+    cluster->boundaries = check_reserve(cluster->boundaries, &cluster->boundary_capacity,
+                                        cluster->boundary_count + 1, sizeof cluster->boundaries[0]);
     cluster->boundaries[cluster->boundary_count++] = (struct check_boundary){.term = term, .index = index};
 }
 

@@ -33,15 +33,6 @@ static void remove_id(struct raft_id_set *set, raft_id id)
     set->count = kept;
 }
 
-static bool is_same_set(const struct raft_id_set *a, const struct raft_id_set *b)
-{
-    bool is_same = a->count == b->count;
-    for (uint32_t slot = 0; slot < a->count && is_same; slot++) {
-        is_same = check_is_listed(b, a->ids[slot]);
-    }
-    return is_same;
-}
-
 /* Includes voters that become learners when the joint configuration ends. */
 static struct raft_id_set learners_of(const struct raft_conf_state *state)
 {
@@ -122,10 +113,8 @@ static void note_address(struct check_cluster *cluster, raft_index index, const 
     if (subject->peer_url.size == 0) {
         return;
     }
-    if (addresses->count == addresses->capacity) {
-        addresses->capacity = check_grown(addresses->capacity, addresses->count + 1);
-        addresses->list = check_resize(addresses->list, addresses->capacity, sizeof addresses->list[0]);
-    }
+    addresses->list =
+        check_reserve(addresses->list, &addresses->capacity, addresses->count + 1, sizeof addresses->list[0]);
     struct check_address *address = &addresses->list[addresses->count++];
     *address = (struct check_address){.index = index,
                                       .id = subject->id,
@@ -156,7 +145,8 @@ static void verify_change(struct check *check, uint64_t now, struct check_member
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
                     "invalid membership change: entry %" PRIu64 " %s: %s", index, wrong,
                     check_name_of(check, member->cluster, subject));
-    } else if (!is_same_set(&roles.voters, &after->voters) || !is_same_set(&roles.learners, &learners)) {
+    } else if (!check_is_same_set(&roles.voters, &after->voters) ||
+               !check_is_same_set(&roles.learners, &learners)) {
         check_found(check, member->cluster, CHECK_CONFIGURATION, now, member->number,
                     "wrong membership: entry %" PRIu64 " (%s) changed %" PRIu32 " voters and %" PRIu32
                     " learners into %" PRIu32 " and %" PRIu32 ", expected the requested sets of %" PRIu32

@@ -39,10 +39,8 @@ static struct check_ask *ask_of(struct check_calls *calls, uint64_t digest, bool
     if (!is_made) {
         return NULL;
     }
-    if (calls->ask_count == calls->ask_capacity) {
-        calls->ask_capacity = check_grown(calls->ask_capacity, calls->ask_count + 1);
-        calls->asks = check_resize(calls->asks, calls->ask_capacity, sizeof calls->asks[0]);
-    }
+    calls->asks =
+        check_reserve(calls->asks, &calls->ask_capacity, calls->ask_count + 1, sizeof calls->asks[0]);
     slot = calls->ask_count++;
     calls->asks[slot] = (struct check_ask){.digest = digest};
     check_table_add(&calls->ask_table, digest, slot);
@@ -104,10 +102,7 @@ void check_history_invoke(struct check *check, uint64_t now, uint64_t call,
         begun.is_write = true;
         ask_of(calls, begun.digest, true)->asked++;
     }
-    if (calls->count == calls->capacity) {
-        calls->capacity = check_grown(calls->capacity, calls->count + 1);
-        calls->calls = check_resize(calls->calls, calls->capacity, sizeof calls->calls[0]);
-    }
+    calls->calls = check_reserve(calls->calls, &calls->capacity, calls->count + 1, sizeof calls->calls[0]);
     check_table_add(&calls->table, call, calls->count);
     calls->calls[calls->count++] = begun;
 }

@@ -64,10 +64,8 @@ static struct check_lease_record *make(struct check_lease *lease, int64_t id)
     if (record) {
         return record;
     }
-    if (lease->count == lease->capacity) {
-        lease->capacity = check_grown(lease->capacity, lease->count + 1);
-        lease->records = check_resize(lease->records, lease->capacity, sizeof lease->records[0]);
-    }
+    lease->records =
+        check_reserve(lease->records, &lease->capacity, lease->count + 1, sizeof lease->records[0]);
     check_table_add(&lease->table, (uint64_t)id, lease->count);
     record = &lease->records[lease->count++];
     *record =
@@ -445,11 +443,8 @@ static void note_work(struct check *check, uint64_t now, struct check_member *me
 static void record_checkpoint(struct check_lease *lease, struct check_lease_record *record, raft_index index,
                               int64_t remaining_s)
 {
-    if (lease->checkpoint_count == lease->checkpoint_capacity) {
-        lease->checkpoint_capacity = check_grown(lease->checkpoint_capacity, lease->checkpoint_count + 1);
-        lease->checkpoints =
-            check_resize(lease->checkpoints, lease->checkpoint_capacity, sizeof lease->checkpoints[0]);
-    }
+    lease->checkpoints = check_reserve(lease->checkpoints, &lease->checkpoint_capacity,
+                                       lease->checkpoint_count + 1, sizeof lease->checkpoints[0]);
     lease->checkpoints[lease->checkpoint_count++] =
         (struct check_lease_checkpoint){.id = record->id, .index = index, .remaining_s = remaining_s};
     record->remaining_s = remaining_s;

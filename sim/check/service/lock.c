@@ -35,10 +35,8 @@ static void judge_token(struct check *check, uint64_t now, uint32_t client, stru
         slot++;
     }
     if (slot == lock->token_count) {
-        if (lock->token_count == lock->token_capacity) {
-            lock->token_capacity = check_grown(lock->token_capacity, lock->token_count + 1);
-            lock->tokens = check_resize(lock->tokens, lock->token_capacity, sizeof lock->tokens[0]);
-        }
+        lock->tokens =
+            check_reserve(lock->tokens, &lock->token_capacity, lock->token_count + 1, sizeof lock->tokens[0]);
         lock->tokens[lock->token_count++] = (struct check_token){.name = digest};
     }
     struct check_token *token = &lock->tokens[slot];
@@ -76,10 +74,7 @@ void check_lock_take(struct check *check, uint64_t now, uint32_t client, struct 
             return; /* Taken twice by the same client: it holds it once. */
         }
     }
-    if (lock->count == lock->capacity) {
-        lock->capacity = check_grown(lock->capacity, lock->count + 1);
-        lock->holds = check_resize(lock->holds, lock->capacity, sizeof lock->holds[0]);
-    }
+    lock->holds = check_reserve(lock->holds, &lock->capacity, lock->count + 1, sizeof lock->holds[0]);
     lock->holds[lock->count++] = (struct check_hold){.name = digest, .client = client, .since_ns = now};
 }
 

@@ -72,10 +72,7 @@ void check_alarms_apply(struct check_cluster *cluster, raft_index index, const s
     if (request->kind != WIRE_ALARM || request->alarm == WIRE_ALARM_LIST) {
         return;
     }
-    if (alarms->count == alarms->capacity) {
-        alarms->capacity = check_grown(alarms->capacity, alarms->count + 1);
-        alarms->list = check_resize(alarms->list, alarms->capacity, sizeof alarms->list[0]);
-    }
+    alarms->list = check_reserve(alarms->list, &alarms->capacity, alarms->count + 1, sizeof alarms->list[0]);
     alarms->list[alarms->count++] =
         (struct check_alarm){.index = index, .alarm = request->alarm, .member = request->member.id};
 }

@@ -97,10 +97,8 @@ static struct check_key *make_key(struct check_store *store, struct base_bytes n
     while (check_table_find(&store->table, key->hash) != CHECK_TABLE_NONE) {
         key->hash++;
     }
-    if (store->key_count == store->key_capacity) {
-        store->key_capacity = check_grown(store->key_capacity, store->key_count + 1);
-        store->keys = check_resize(store->keys, store->key_capacity, sizeof store->keys[0]);
-    }
+    store->keys =
+        check_reserve(store->keys, &store->key_capacity, store->key_count + 1, sizeof store->keys[0]);
     store->keys[store->key_count++] = key;
     check_table_add(&store->table, key->hash, key->slot);
     base_map_insert(&store->map, key->name, key);

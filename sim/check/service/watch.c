@@ -44,10 +44,8 @@ static struct check_watcher *watcher_of(struct check_watch *watch, uint32_t clie
     if (slot != CHECK_TABLE_NONE) {
         return &watch->watchers[slot];
     }
-    if (watch->count == watch->capacity) {
-        watch->capacity = check_grown(watch->capacity, watch->count + 1);
-        watch->watchers = check_resize(watch->watchers, watch->capacity, sizeof watch->watchers[0]);
-    }
+    watch->watchers =
+        check_reserve(watch->watchers, &watch->capacity, watch->count + 1, sizeof watch->watchers[0]);
     check_table_add(&watch->table, key, watch->count);
     struct check_watcher *watcher = &watch->watchers[watch->count++];
     *watcher = (struct check_watcher){.client = client, .watch = number, .cluster = UINT32_MAX};
@@ -59,10 +57,8 @@ static void hold(struct check_watch *watch, struct check_watcher *watcher)
     if (watcher->is_held) {
         return;
     }
-    if (watch->held_count == watch->held_capacity) {
-        watch->held_capacity = check_grown(watch->held_capacity, watch->held_count + 1);
-        watch->held = check_resize(watch->held, watch->held_capacity, sizeof watch->held[0]);
-    }
+    watch->held =
+        check_reserve(watch->held, &watch->held_capacity, watch->held_count + 1, sizeof watch->held[0]);
     watch->held[watch->held_count++] = (uint32_t)(watcher - watch->watchers);
     watcher->is_held = true;
 }

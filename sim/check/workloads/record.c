@@ -23,18 +23,9 @@ static struct check_workloads *workloads_of(struct check *check)
     return check->workloads;
 }
 
-static void *grow(void *array, uint32_t *capacity, uint32_t count, size_t size)
-{
-    if (count <= *capacity) {
-        return array;
-    }
-    *capacity = check_grown(*capacity, count);
-    return check_resize(array, *capacity, size);
-}
-
 struct workload_call *check_workload_push(struct workload_calls *calls)
 {
-    calls->at = grow(calls->at, &calls->capacity, calls->count + 1, sizeof *calls->at);
+    calls->at = check_reserve(calls->at, &calls->capacity, calls->count + 1, sizeof *calls->at);
     return &calls->at[calls->count++];
 }
 
@@ -128,8 +119,8 @@ static void note_keys(struct workload *workload, struct workload_steps steps)
         if (step->kind == CHECK_STEP_APPEND &&
             check_table_find(&workload->key_table, (uint64_t)step->key) == CHECK_TABLE_NONE) {
             check_table_add(&workload->key_table, (uint64_t)step->key, workload->key_count);
-            workload->keys = grow(workload->keys, &workload->key_capacity, workload->key_count + 1,
-                                  sizeof *workload->keys);
+            workload->keys = check_reserve(workload->keys, &workload->key_capacity, workload->key_count + 1,
+                                           sizeof *workload->keys);
             workload->keys[workload->key_count++] = step->key;
         }
     }
@@ -143,8 +134,8 @@ static uint32_t take_session(struct check_workloads *workloads, uint32_t client)
             return slot;
         }
     }
-    workloads->sessions = grow(workloads->sessions, &workloads->session_capacity,
-                               workloads->session_count + 1, sizeof *workloads->sessions);
+    workloads->sessions = check_reserve(workloads->sessions, &workloads->session_capacity,
+                                        workloads->session_count + 1, sizeof *workloads->sessions);
     workloads->sessions[workloads->session_count] = (struct workload_session){.client = client};
     return workloads->session_count++;
 }
@@ -165,7 +156,8 @@ void check_workload_begin(struct check_workloads *workloads, struct workload_cal
     struct workload_steps steps = check_workload_steps(workloads, &invocation);
     note_keys(workload, steps);
     call->slot = check_txns_invoke(workload->txns, &start, steps.at, steps.count);
-    workload->ends = grow(workload->ends, &workload->end_capacity, call->slot + 1, sizeof *workload->ends);
+    workload->ends =
+        check_reserve(workload->ends, &workload->end_capacity, call->slot + 1, sizeof *workload->ends);
     workload->ends[call->slot] = (struct workload_ends){.client = call->client};
 }
 

@@ -13,6 +13,7 @@
 #include "sim/explain/shrink/identity.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/faults/fuzz.h"
+#include "sim/script/fields.h"
 #include "sim/script/regression/demands.h"
 #include "sim/script/tape/events.h"
 #include "sim/script/tape/marks.h"
@@ -511,8 +512,7 @@ static void push_script(lua_State *lua, const struct campaign_shrink_options *op
     script_field_bytes(lua, "text", text.bytes);
     script_field_integer(lua, "number", options->scenario->number + 1);
     script_field_text(lua, "faults", script_file_target(options->file)->choices.faults);
-    lua_pushinteger(lua, SCRIPT_FUZZ_KINDS);
-    lua_setfield(lua, -2, "default_kinds");
+    script_field_integer(lua, "default_kinds", SCRIPT_FUZZ_KINDS);
     script_field_text(lua, "trial", script_file_target(options->file)->trial);
     if (script_has_points(options->scenario)) {
         push_point(lua, options->scenario);

@@ -6,15 +6,10 @@
 #include "sim/script/bindings/stopping.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/needs.h"
+#include "sim/script/scenario.h"
 #include "sim/world/bootstrap.h"
 
 #include <stdio.h>
-
-static char *keep(struct script_run *run, const char *text)
-{
-    size_t size = strlen(text) + 1;
-    return memcpy(base_arena_alloc(run->arena, size), text, size);
-}
 
 struct boot_options {
     const char *token;
@@ -27,7 +22,7 @@ struct boot_options {
 
 static const char *keep_or(struct script_run *run, const char *text, const char *otherwise)
 {
-    return text ? keep(run, text) : otherwise;
+    return text ? script_keep(run->arena, text) : otherwise;
 }
 
 static void add_peer(lua_State *lua, struct sim_boot *boot, const char *name, const char *url)
@@ -57,7 +52,7 @@ static void add_listed(lua_State *lua, struct script_run *run, struct sim_boot *
                        (unsigned)script_check_member(lua, -1, "c:bootstrap: peers"));
     }
     (void)snprintf(url, sizeof url, "http://%s:2380", name);
-    add_peer(lua, boot, keep(run, name), keep(run, url));
+    add_peer(lua, boot, script_keep(run->arena, name), script_keep(run->arena, url));
 }
 
 /* `peers = {1, 2, c[3]}`, or `peers = {m1 = "http://m1:2380", …}`; the table on top.
@@ -75,7 +70,8 @@ static void read_peers(lua_State *lua, struct script_run *run, struct sim_boot *
     lua_pushnil(lua);
     while (lua_next(lua, table) != 0) {
         if (lua_type(lua, -2) == LUA_TSTRING && lua_type(lua, -1) == LUA_TSTRING) {
-            add_peer(lua, boot, keep(run, lua_tostring(lua, -2)), keep(run, lua_tostring(lua, -1)));
+            add_peer(lua, boot, script_keep(run->arena, lua_tostring(lua, -2)),
+                     script_keep(run->arena, lua_tostring(lua, -1)));
         } else if (!lua_isinteger(lua, -2)) {
             script_error(lua, "c:bootstrap: peers: expected a list of members, or a table of urls by name");
         }

@@ -7,6 +7,7 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/cluster/sites.h"
 #include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/fields.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
@@ -524,14 +525,7 @@ static void set_hex(lua_State *lua, const char *name, uint64_t id)
 {
     char text[32];
     (void)snprintf(text, sizeof text, "%016" PRIx64, id);
-    (void)lua_pushstring(lua, text);
-    lua_setfield(lua, -2, name);
-}
-
-static void set_whole(lua_State *lua, const char *name, uint64_t value)
-{
-    lua_pushinteger(lua, (lua_Integer)value);
-    lua_setfield(lua, -2, name);
+    script_field_text(lua, name, text);
 }
 
 static int end_members(lua_State *lua, int status, lua_KContext context)
@@ -555,8 +549,7 @@ static int end_members(lua_State *lua, int status, lua_KContext context)
         (void)lua_pushlstring(lua, member->peer_url.data ? (const char *)member->peer_url.data : "",
                               member->peer_url.size);
         lua_setfield(lua, -2, "url");
-        lua_pushboolean(lua, member->is_learner);
-        lua_setfield(lua, -2, "learner");
+        script_field_flag(lua, "learner", member->is_learner);
         script_reply_mark(lua, SCRIPT_REPLY_PLAIN);
         lua_rawseti(lua, -2, (lua_Integer)i + 1);
     }
@@ -655,9 +648,9 @@ static int end_status(lua_State *lua, int status, lua_KContext context)
     if (response->leader != RAFT_NONE) {
         set_hex(lua, "leader", response->leader);
     }
-    set_whole(lua, "revision", (uint64_t)response->revision);
-    set_whole(lua, "term", response->term);
-    set_whole(lua, "applied", response->applied);
+    script_field_count(lua, "revision", (uint64_t)response->revision);
+    script_field_count(lua, "term", response->term);
+    script_field_count(lua, "applied", response->applied);
     script_reply_mark(lua, SCRIPT_REPLY_STATUS);
     return 1;
 }

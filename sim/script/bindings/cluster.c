@@ -2,18 +2,19 @@
 #include "sim/script/bindings/client.h"
 #include "sim/script/bindings/cluster.h"
 
+#include "sim/script/api.h"
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/bindings/stopping.h"
-#include "sim/script/api.h"
 #include "sim/script/catalogue/reliance.h"
+#include "sim/script/fields.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
 #include "sim/script/strict/replies.h"
 #include "sim/script/text.h"
-#include "sim/world/target/hooks.h"
-#include "sim/world/target/target.h"
 #include "sim/world/member_options.h"
 #include "sim/world/quorums.h"
+#include "sim/world/target/hooks.h"
+#include "sim/world/target/target.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -219,8 +220,7 @@ int script_cluster_cost(lua_State *lua)
     lua_createtable(lua, 0, 6);
     script_reply_mark(lua, SCRIPT_REPLY_PLAIN);
     for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
-        lua_pushinteger(lua, (lua_Integer)counts[i].value);
-        lua_setfield(lua, -2, counts[i].name);
+        script_field_integer(lua, counts[i].name, (lua_Integer)counts[i].value);
     }
     if (sim_target_can(script_target(lua), SIM_CAN_NATIVE)) { /* Writes to files are not observed. */
         lua_pushnil(lua);

@@ -10,6 +10,7 @@
 #include "sim/script/bindings/stopping.h"
 #include "sim/script/needs.h"
 #include "sim/script/object.h"
+#include "sim/script/scenario.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -283,12 +284,6 @@ static uint64_t restored_members(lua_State *lua, struct script_run *run)
     return choose_vacant(lua, run->world, count);
 }
 
-static char *keep_text(struct script_run *run, const char *text)
-{
-    size_t size = strlen(text) + 1;
-    return memcpy(base_arena_alloc(run->arena, size), text, size);
-}
-
 static void make_boot(struct script_run *run, uint64_t members, const char *token, struct sim_boot *out)
 {
     char text[96];
@@ -296,13 +291,13 @@ static void make_boot(struct script_run *run, uint64_t members, const char *toke
     run->restores++;
     (void)snprintf(text, sizeof text, "%.40s-restored-%u", sim_world_options(run->world)->cluster.token,
                    (unsigned)run->restores);
-    out->token = keep_text(run, token ? token : text);
+    out->token = script_keep(run->arena, token ? token : text);
     for (sim_machine_number member = 1; member <= SIM_MEMBERS_MAX; member++) {
         if (members & script_member_bit(member)) {
             (void)snprintf(text, sizeof text, "m%u", (unsigned)member);
-            out->peer_names[out->peer_count] = keep_text(run, text);
+            out->peer_names[out->peer_count] = script_keep(run->arena, text);
             sim_member_url(run->world, member, text);
-            out->peer_urls[out->peer_count++] = keep_text(run, text);
+            out->peer_urls[out->peer_count++] = script_keep(run->arena, text);
         }
     }
 }

@@ -3,6 +3,7 @@
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/catalogue/reliance.h"
+#include "sim/script/fields.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
@@ -53,8 +54,7 @@ static int push_result(lua_State *lua, int status, lua_KContext context)
     }
     lua_createtable(lua, 0, 3);
     script_reply_mark(lua, SCRIPT_REPLY_EXEC);
-    lua_pushinteger(lua, (lua_Integer)wait->number);
-    lua_setfield(lua, -2, "status");
+    script_field_integer(lua, "status", (lua_Integer)wait->number);
     for (int i = 0; i < 2; i++) {
         struct base_bytes text = script_wait_response(wait)->keys[i];
         (void)lua_pushlstring(lua, (const char *)text.data, text.size);

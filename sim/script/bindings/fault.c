@@ -3,6 +3,7 @@
 #include "sim/script/bindings/member.h"
 
 #include "sim/script/bindings/stopping.h"
+#include "sim/script/fields.h"
 #include "sim/script/run/inputs.h"
 #include "sim/world/deployment.h"
 #include "sim/world/faults/disk_bandwidth.h"
@@ -152,8 +153,7 @@ int script_push_image(lua_State *lua, sim_machine_number member)
         script_error(lua, "m:image(): the member has no data directory to copy");
     }
     if (luaL_newmetatable(lua, image_name) != 0) {
-        lua_pushboolean(lua, 0);
-        lua_setfield(lua, -2, "__metatable");
+        script_field_flag(lua, "__metatable", 0);
     }
     (void)lua_setmetatable(lua, -2);
     return 1;

@@ -3,6 +3,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/bindings/files.h"
 
+#include "sim/script/fields.h"
 #include "sim/script/needs.h"
 
 #include <errno.h>
@@ -90,9 +91,7 @@ int script_stat_file(lua_State *lua, sim_machine_number machine, const char *cal
     }
 
     lua_newtable(lua);
-    lua_pushinteger(lua, (lua_Integer)size);
-    lua_setfield(lua, -2, "size");
-    lua_pushinteger(lua, (lua_Integer)inode);
-    lua_setfield(lua, -2, "inode");
+    script_field_integer(lua, "size", (lua_Integer)size);
+    script_field_integer(lua, "inode", (lua_Integer)inode);
     return 1;
 }

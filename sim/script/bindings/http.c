@@ -4,6 +4,7 @@
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/catalogue/reliance.h"
+#include "sim/script/fields.h"
 #include "sim/script/json.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
@@ -84,8 +85,7 @@ static int push_response(lua_State *lua, int status, lua_KContext context)
     }
     lua_createtable(lua, 0, 4);
     script_reply_mark(lua, SCRIPT_REPLY_HTTP);
-    lua_pushinteger(lua, (lua_Integer)wait->number);
-    lua_setfield(lua, -2, "status");
+    script_field_integer(lua, "status", (lua_Integer)wait->number);
     push_headers(lua, parts[PART_HEADERS]);
     lua_setfield(lua, -2, "headers");
     (void)lua_pushlstring(lua, (const char *)parts[PART_BODY].data, parts[PART_BODY].size);

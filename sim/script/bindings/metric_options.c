@@ -2,6 +2,7 @@
 #include "sim/script/bindings/metric_options.h"
 
 #include "sim/check/evidence.h"
+#include "sim/script/fields.h"
 #include "sim/script/run/run.h"
 #include "sim/script/value.h"
 
@@ -37,8 +38,7 @@ static const char *remember(lua_State *lua, const char *option, const char *valu
     const char *earlier = lua_tostring(lua, -1); /* The table keeps it. */
     lua_pop(lua, 1);
     if (!earlier) {
-        (void)lua_pushstring(lua, value);
-        lua_setfield(lua, -2, option);
+        script_field_text(lua, option, value);
     }
     return earlier;
 }

@@ -11,6 +11,7 @@
 #include "sim/script/bindings/leader_search.h"
 #include "sim/script/faults/intercept.h"
 #include "sim/script/faults/messages.h"
+#include "sim/script/fields.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/inputs.h"
@@ -90,10 +91,8 @@ static int call_at_point(lua_State *lua)
     }
     lua_createtable(lua, 0, 4);
     script_reply_mark(lua, SCRIPT_REPLY_POINT);
-    lua_pushinteger(lua, (lua_Integer)point->term);
-    lua_setfield(lua, -2, "term");
-    lua_pushinteger(lua, (lua_Integer)point->index);
-    lua_setfield(lua, -2, sim_is_request_call(point->word) ? "size" : "index");
+    script_field_integer(lua, "term", (lua_Integer)point->term);
+    script_field_integer(lua, sim_is_request_call(point->word) ? "size" : "index", (lua_Integer)point->index);
     if (point->peer > 0 && point->peer <= SIM_MEMBERS_MAX) {
         script_push_member(lua, point->peer);
         lua_setfield(lua, -2, "peer");
@@ -102,16 +101,13 @@ static int call_at_point(lua_State *lua)
         lua_setfield(lua, -2, "peer");
     }
     if (point->word) {
-        (void)lua_pushstring(lua, point->word);
-        lua_setfield(lua, -2, point->path ? "call" : "step");
+        script_field_text(lua, point->path ? "call" : "step", point->word);
     }
     if (point->function) {
-        (void)lua_pushstring(lua, point->function);
-        lua_setfield(lua, -2, point->verb == SIM_VERB_SITE ? "site" : "func");
+        script_field_text(lua, point->verb == SIM_VERB_SITE ? "site" : "func", point->function);
     }
     if (point->path) {
-        (void)lua_pushstring(lua, point->path);
-        lua_setfield(lua, -2, sim_is_print_call(point->word) ? "line" : "path");
+        script_field_text(lua, sim_is_print_call(point->word) ? "line" : "path", point->path);
     }
     lua_call(lua, 2, 1);
     bool is_of_message = point->verb == SIM_VERB_SEND || point->verb == SIM_VERB_RECEIVE;

@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "sim/script/bindings/processes.h"
 
+#include "sim/script/fields.h"
 #include "sim/script/inventory/tried.h"
 #include "sim/script/needs.h"
 #include "sim/world/programs/processes.h"
@@ -84,20 +85,17 @@ static void append_site(void *context, const char *name, bool is_changed, bool r
     int list = lua_gettop(lua);
     if (lua_getfield(lua, list - 1, name) == LUA_TNIL) {
         lua_newtable(lua);
-        (void)lua_pushstring(lua, name);
-        lua_setfield(lua, -2, "name");
+        script_field_text(lua, "name", name);
         lua_pushvalue(lua, -1);
         lua_setfield(lua, list - 1, name);
         lua_pushvalue(lua, -1);
         lua_rawseti(lua, list, (lua_Integer)lua_rawlen(lua, list) + 1);
     }
     if (is_changed) {
-        lua_pushboolean(lua, true);
-        lua_setfield(lua, -2, "changed");
+        script_field_flag(lua, "changed", true);
     }
     if (receives) {
-        lua_pushboolean(lua, true);
-        lua_setfield(lua, -2, "receives");
+        script_field_flag(lua, "receives", true);
     }
     lua_settop(lua, list);
 }

@@ -8,6 +8,7 @@
 #include "sim/script/bindings/stopping.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
+#include "sim/script/scenario.h"
 #include "sim/world/bootstrap.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/member_options.h"
@@ -21,12 +22,6 @@ struct changing {
     struct wire_change changes[SIM_MEMBERS_MAX];
     char urls[SIM_MEMBERS_MAX][32];
 };
-
-static char *keep(struct script_run *run, const char *text)
-{
-    size_t size = strlen(text) + 1;
-    return memcpy(base_arena_alloc(run->arena, size), text, size);
-}
 
 /* "http://m3:2380" is "m3", as is "http://m3-1:2380". */
 static void name_of_url(struct base_bytes url, char out[32])
@@ -52,8 +47,8 @@ static void brief(struct script_run *run, sim_machine_number machine, const stru
         name_of_url(member->peer_url, name);
         (void)snprintf(text, sizeof text, "%.*s", (int)member->peer_url.size,
                        (const char *)member->peer_url.data);
-        boot->peer_names[boot->peer_count] = keep(run, name);
-        boot->peer_urls[boot->peer_count++] = keep(run, text);
+        boot->peer_names[boot->peer_count] = script_keep(run->arena, name);
+        boot->peer_urls[boot->peer_count++] = script_keep(run->arena, text);
         if (strcmp(text, url) == 0) {
             sim_member_assign(run->world, machine, member->id);
         }

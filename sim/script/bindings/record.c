@@ -1,8 +1,9 @@
 /* Operations on the store: what a script asks as struct kv_op, and what the store
  * answers as tables. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/script/bindings/client.h"
 #include "sim/script/arguments.h"
+#include "sim/script/bindings/client.h"
+#include "sim/script/fields.h"
 #include "sim/script/strict/replies.h"
 
 #include <assert.h>
@@ -12,12 +13,6 @@ static void push_bytes(lua_State *lua, struct base_bytes bytes)
     (void)lua_pushlstring(lua, bytes.data ? (const char *)bytes.data : "", bytes.size);
 }
 
-static void set_whole(lua_State *lua, const char *name, int64_t value)
-{
-    lua_pushinteger(lua, value);
-    lua_setfield(lua, -2, name);
-}
-
 void script_push_record(lua_State *lua, const struct kv_record *record)
 {
     lua_createtable(lua, 0, 6);
@@ -25,10 +20,10 @@ void script_push_record(lua_State *lua, const struct kv_record *record)
     lua_setfield(lua, -2, "key");
     push_bytes(lua, record->value);
     lua_setfield(lua, -2, "value");
-    set_whole(lua, "create_revision", record->create_revision);
-    set_whole(lua, "mod_revision", record->mod_revision);
-    set_whole(lua, "version", record->version);
-    set_whole(lua, "lease", record->lease);
+    script_field_integer(lua, "create_revision", record->create_revision);
+    script_field_integer(lua, "mod_revision", record->mod_revision);
+    script_field_integer(lua, "version", record->version);
+    script_field_integer(lua, "lease", record->lease);
     script_reply_mark(lua, SCRIPT_REPLY_PLAIN);
 }
 
@@ -39,11 +34,10 @@ void script_push_range(lua_State *lua, const struct kv_result *result, int64_t r
         script_push_record(lua, &result->records[i]);
         lua_rawseti(lua, -2, (lua_Integer)i + 1);
     }
-    set_whole(lua, "count", result->count);
-    lua_pushboolean(lua, result->more);
-    lua_setfield(lua, -2, "more");
+    script_field_integer(lua, "count", result->count);
+    script_field_flag(lua, "more", result->more);
     script_reply_mark(lua, SCRIPT_REPLY_RANGE);
-    set_whole(lua, "revision", revision);
+    script_field_integer(lua, "revision", revision);
 }
 
 /* --- options --- */
@@ -357,9 +351,8 @@ void script_txn_push(lua_State *lua, int index, const struct kv_result *result, 
     luaL_checkstack(lua, 16, "transaction nested too deeply");
     index = lua_absindex(lua, index);
     lua_createtable(lua, 0, 3);
-    lua_pushboolean(lua, result->succeeded);
-    lua_setfield(lua, -2, "succeeded");
-    set_whole(lua, "revision", revision);
+    script_field_flag(lua, "succeeded", result->succeeded);
+    script_field_integer(lua, "revision", revision);
     lua_createtable(lua, (int)result->result_count, 0);
     script_reply_mark(lua, SCRIPT_REPLY_LIST);
     for (uint32_t i = 0; i < result->result_count; i++) {

@@ -4,6 +4,7 @@
 #include "sim/script/api.h"
 #include "sim/script/assertions.h"
 #include "sim/script/bindings/client.h"
+#include "sim/script/fields.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
 #include "sim/script/strict/replies.h"
@@ -194,8 +195,7 @@ static bool has_event(struct script_run *run, struct script_wait *wait)
 static void push_event(lua_State *lua, const struct kv_event *event)
 {
     script_push_record(lua, &event->record);
-    (void)lua_pushstring(lua, event->is_delete ? "delete" : "put");
-    lua_setfield(lua, -2, "type");
+    script_field_text(lua, "type", event->is_delete ? "delete" : "put");
     script_reply_mark(lua, SCRIPT_REPLY_EVENT);
     if (event->is_delete) {
         lua_pushnil(lua);

@@ -8,6 +8,7 @@
 #include "sim/script/catalogue/damage.h"
 #include "sim/script/catalogue/fields.h"
 #include "sim/script/catalogue/observations.h"
+#include "sim/script/fields.h"
 #include "sim/script/modules.h"
 #include "sim/script/state.h"
 #include "sim/world/target/target.h"
@@ -163,8 +164,7 @@ static void push_run(lua_State *lua, const struct request *request)
     script_field_machine(lua, "machine", finding->machine);
     script_field_seconds(lua, "time", (int64_t)finding->time_ns);
     script_field_finding(lua, "finding", finding);
-    lua_pushboolean(lua, script_evidence_is_native(request->evidence));
-    lua_setfield(lua, -2, "native");
+    script_field_flag(lua, "native", script_evidence_is_native(request->evidence));
     script_evidence_push(lua, request->evidence, finding->time_ns, log_parser);
     lua_setfield(lua, -2, "events");
 }

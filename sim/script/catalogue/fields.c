@@ -8,36 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-void script_field_bytes(lua_State *lua, const char *field, struct base_bytes bytes)
-{
-    (void)lua_pushlstring(lua, (const char *)bytes.data, bytes.size);
-    lua_setfield(lua, -2, field);
-}
-
-void script_field_text(lua_State *lua, const char *field, const char *text)
-{
-    (void)lua_pushstring(lua, text);
-    lua_setfield(lua, -2, field);
-}
-
-void script_field_integer(lua_State *lua, const char *field, lua_Integer value)
-{
-    lua_pushinteger(lua, value);
-    lua_setfield(lua, -2, field);
-}
-
-void script_field_flag(lua_State *lua, const char *field, bool value)
-{
-    lua_pushboolean(lua, value);
-    lua_setfield(lua, -2, field);
-}
-
-void script_field_seconds(lua_State *lua, const char *field, int64_t time_ns)
-{
-    lua_pushnumber(lua, (double)time_ns / 1e9);
-    lua_setfield(lua, -2, field);
-}
-
 void script_field_id(lua_State *lua, const char *field, uint64_t id)
 {
     if (id != 0) {

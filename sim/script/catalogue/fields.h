@@ -4,16 +4,11 @@
 #define SIM_SCRIPT_CATALOGUE_FIELDS_H
 
 #include "sim/check/finding/finding.h"
+#include "sim/script/fields.h"
 #include "sim/world/programs/log_fields.h"
 
 #include <lua.h>
 
-void script_field_bytes(lua_State *lua, const char *field, struct base_bytes bytes);
-/* NULL leaves it nil. */
-void script_field_text(lua_State *lua, const char *field, const char *text);
-void script_field_integer(lua_State *lua, const char *field, lua_Integer value);
-void script_field_flag(lua_State *lua, const char *field, bool value);
-void script_field_seconds(lua_State *lua, const char *field, int64_t time_ns);
 /* In hexadecimal, as servers log it. 0 leaves it nil. */
 void script_field_id(lua_State *lua, const char *field, uint64_t id);
 /* A sorted list of such ids. */

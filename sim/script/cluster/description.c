@@ -3,6 +3,7 @@
 #include "sim/script/cluster/description.h"
 
 #include "sim/script/api.h"
+#include "sim/script/fields.h"
 #include "sim/script/file.h"
 #include "sim/script/needs.h"
 #include "sim/world/target/target.h"
@@ -166,8 +167,7 @@ static void evaluate(lua_State *lua, const struct script_path *path)
     if (!source_of(lua)) {
         lua_newtable(lua);
         (void)luaL_getsubtable(lua, -1, "objectives");
-        lua_pushinteger(lua, 1);
-        lua_setfield(lua, -2, "needless_elections_per_day");
+        script_field_integer(lua, "needless_elections_per_day", 1);
         lua_pop(lua, 1);
         return;
     }

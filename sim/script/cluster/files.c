@@ -4,6 +4,7 @@
 
 #include "sim/script/cluster/evidence.h"
 #include "sim/script/diagnostics/source.h"
+#include "sim/script/fields.h"
 #include "sim/script/json.h"
 #include "sim/script/modules.h"
 #include "sim/script/needs.h"
@@ -99,8 +100,7 @@ static const struct script_source *read_page(lua_State *lua, const struct script
     lua_newtable(lua);
     (void)script_push_table_text(lua, path, page);
     lua_setfield(lua, -2, "text");
-    (void)lua_pushstring(lua, name_of(page->path));
-    lua_setfield(lua, -2, "file");
+    script_field_text(lua, "file", name_of(page->path));
     script_module_open(lua, "cluster.metrics");
 
     int result = lua_gettop(lua);
@@ -128,15 +128,13 @@ static void push_context(lua_State *lua)
     const struct script_state *state = script_state_of(lua);
     const char *description = script_target(lua)->choices.description;
     lua_newtable(lua);
-    (void)lua_pushstring(lua, description ? name_of(description) : NULL);
-    lua_setfield(lua, -2, "file");
+    script_field_text(lua, "file", description ? name_of(description) : NULL);
     lua_pushcfunction(lua, line_of);
     lua_setfield(lua, -2, "line_of");
 
     lua_newtable(lua);
     for (uint32_t i = 0; i < state->param_count; i++) {
-        lua_pushboolean(lua, true);
-        lua_setfield(lua, -2, state->params[i].name);
+        script_field_flag(lua, state->params[i].name, true);
     }
     lua_setfield(lua, -2, "given");
 
@@ -174,8 +172,7 @@ void script_description_apply_files(lua_State *lua, int table, const struct scri
     lua_setfield(lua, -2, "context");
     const struct script_source *page = push_pages(lua, table, &inner);
     lua_setfield(lua, -2, "files");
-    (void)lua_pushstring(lua, files ? files->snapshot : NULL);
-    lua_setfield(lua, -2, "snapshot");
+    script_field_text(lua, "snapshot", files ? files->snapshot : NULL);
 
     script_module_open(lua, "cluster.combine");
     if (lua_type(lua, -1) == LUA_TSTRING) {
@@ -212,12 +209,6 @@ static void push_file_names(lua_State *lua)
     luaL_pushresult(&names);
 }
 
-static void set_number(lua_State *lua, const char *name, double value)
-{
-    lua_pushnumber(lua, value);
-    lua_setfield(lua, -2, name);
-}
-
 const char *script_description_summary(lua_State *lua, struct base_arena *arena,
                                        const struct sim_options *options, bool has_timeouts)
 {
@@ -231,13 +222,13 @@ const char *script_description_summary(lua_State *lua, struct base_arena *arena,
     lua_newtable(lua);
     push_file_names(lua);
     lua_setfield(lua, -2, "files");
-    set_number(lua, "members", options->cluster.members + options->cluster.learners);
+    script_field_number(lua, "members", options->cluster.members + options->cluster.learners);
     if (has_timeouts) {
-        set_number(lua, "heartbeat", (double)options->cluster.heartbeat_ns / 1e9);
-        set_number(lua, "election", (double)options->cluster.election_ns / 1e9);
+        script_field_number(lua, "heartbeat", (double)options->cluster.heartbeat_ns / 1e9);
+        script_field_number(lua, "election", (double)options->cluster.election_ns / 1e9);
     }
-    set_number(lua, "data", (double)options->data.size_bytes);
-    set_number(lua, "quota", (double)options->cluster.quota_bytes);
+    script_field_number(lua, "data", (double)options->data.size_bytes);
+    script_field_number(lua, "quota", (double)options->cluster.quota_bytes);
     lua_setfield(lua, -2, "options");
     script_module_open(lua, "cluster.summary");
 

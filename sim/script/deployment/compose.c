@@ -16,6 +16,7 @@
 #include "sim/script/bindings/member.h"
 #include "sim/script/catalogue/reliance.h"
 #include "sim/script/faults/fuzz.h"
+#include "sim/script/fields.h"
 #include "sim/script/json.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/modules.h"
@@ -177,21 +178,16 @@ static int view_life(lua_State *lua)
     struct sim_app_view view;
     sim_app_view(world_of(lua), service_at(lua), &view);
     lua_createtable(lua, 0, 4);
-    (void)lua_pushstring(lua, states[life.expected]);
-    lua_setfield(lua, -2, "expected");
+    script_field_text(lua, "expected", states[life.expected]);
     script_push_ns(lua, life.uptime_ns);
     lua_setfield(lua, -2, "uptime");
     script_push_ns(lua, life.interrupted_ns);
     lua_setfield(lua, -2, "interrupted");
-    lua_pushboolean(lua, life.was_ended);
-    lua_setfield(lua, -2, "was_ended");
-    lua_pushboolean(lua, life.has_server);
-    lua_setfield(lua, -2, "has_server");
-    lua_pushboolean(lua, life.is_ready);
-    lua_setfield(lua, -2, "is_ready");
+    script_field_flag(lua, "was_ended", life.was_ended);
+    script_field_flag(lua, "has_server", life.has_server);
+    script_field_flag(lua, "is_ready", life.is_ready);
     if (!view.is_alive) {
-        lua_pushinteger(lua, view.status);
-        lua_setfield(lua, -2, "status");
+        script_field_integer(lua, "status", view.status);
     }
     return 1;
 }

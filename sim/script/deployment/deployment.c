@@ -5,6 +5,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/deployment/compose.h"
 
+#include "sim/base/compare.h"
+#include "sim/script/fields.h"
 #include "sim/script/kubernetes/pods.h"
 #include "sim/script/needs.h"
 #include "sim/script/value.h"
@@ -15,14 +17,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-
-static bool is_among(const char *name, const char *const *names)
-{
-    while (*names && strcmp(*names, name) != 0) {
-        names++;
-    }
-    return *names != NULL;
-}
 
 static const char *file_kind(lua_State *lua)
 {
@@ -57,8 +51,8 @@ void script_deployment_check_method(lua_State *lua, const char *class, const cha
                                              "restore",        "force_new_cluster",
                                              "bootstrap",      NULL};
     static const char *const of_member[] = {"move", "certificate", NULL};
-    if ((strcmp(class, "cluster") == 0 && is_among(method, of_cluster)) ||
-        (strcmp(class, "member") == 0 && is_among(method, of_member))) {
+    if ((strcmp(class, "cluster") == 0 && sim_is_listed(method, of_cluster)) ||
+        (strcmp(class, "member") == 0 && sim_is_listed(method, of_member))) {
         script_doom(lua, SCRIPT_INAPPLICABLE, "needs %c:%s, but the %s decides how the members run", class[0],
                     method, file_kind(lua));
     }
@@ -104,19 +98,16 @@ int script_deployment_push(lua_State *lua)
         return 1;
     }
     lua_newtable(lua);
-    lua_pushinteger(lua, target->deployment->members);
-    lua_setfield(lua, -2, "members");
+    script_field_integer(lua, "members", target->deployment->members);
     script_push_ns(lua, target->apps->services->election_ns(target));
     lua_setfield(lua, -2, "election");
     script_push_ns(lua, target->deployment->election_ns);
     lua_setfield(lua, -2, "E");
     script_push_ns(lua, target->deployment->heartbeat_ns);
     lua_setfield(lua, -2, "heartbeat");
-    lua_pushboolean(lua, target->deployment->pre_vote);
-    lua_setfield(lua, -2, "pre_vote");
-    lua_pushboolean(lua, script_has_pods(target));
-    lua_setfield(lua, -2, "has_pods");
-    (void)lua_pushstring(lua, script_has_pods(target) ? sim_pods_of(target)->client_service(target) : NULL);
-    lua_setfield(lua, -2, "client_service");
+    script_field_flag(lua, "pre_vote", target->deployment->pre_vote);
+    script_field_flag(lua, "has_pods", script_has_pods(target));
+    script_field_text(lua, "client_service",
+                      script_has_pods(target) ? sim_pods_of(target)->client_service(target) : NULL);
     return 1;
 }

@@ -3,6 +3,7 @@
 
 #include "core/base/hash.h"
 #include "sim/base/affixes.h"
+#include "sim/base/memory.h"
 #include "sim/check/finding/anchor.h"
 #include "sim/script/state.h"
 #include "sim/script/syntax/tree.h"
@@ -12,10 +13,7 @@
 /* Hashes the line's tokens, which leaves out spaces and comments. Equal lines are told apart by their order. */
 static uint64_t hash_of_line(const struct script_tree *tree, uint32_t line)
 {
-    uint64_t *hashes = calloc(line + 1, sizeof *hashes);
-    if (!hashes) {
-        abort();
-    }
+    uint64_t *hashes = sim_allocate((line + 1) * sizeof *hashes);
     for (const struct script_node *node = tree->root; node; node = script_node_after(node, tree->root)) {
         if (node->token.size > 0 && node->token_line <= line) {
             hashes[node->token_line] = base_hash_bytes(hashes[node->token_line], node->token);

@@ -2,6 +2,7 @@
 #include "sim/script/diagnostics/source.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <stdlib.h>
 
 void script_scanner_init(struct script_scanner *scanner, struct base_bytes text)
@@ -37,11 +38,6 @@ static bool is_name_byte(uint8_t byte)
 static bool is_space(uint8_t byte)
 {
     return byte == ' ' || (byte >= '\t' && byte <= '\r');
-}
-
-static bool is_digit(uint8_t byte)
-{
-    return byte >= '0' && byte <= '9';
 }
 
 /* The level of a long bracket that begins here ("[[" is 0, "[==[" 2), or -1. */
@@ -147,7 +143,7 @@ struct script_token script_scan(struct script_scanner *scanner)
     } else if (level >= 0) {
         token.kind = SCRIPT_TOKEN_STRING;
         token.text = scan_long(scanner, level);
-    } else if (is_digit(byte) || (byte == '.' && is_digit(peek(scanner, 1)))) {
+    } else if (isdigit(byte) || (byte == '.' && isdigit(peek(scanner, 1)))) {
         token.kind = SCRIPT_TOKEN_NUMBER;
         while (is_name_byte(peek(scanner, 0)) || (peek(scanner, 0) == '.' && peek(scanner, 1) != '.')) {
             skip(scanner, 1);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/faults/kinds.h"
 
+#include "sim/script/fields.h"
 #include "sim/script/object.h"
 #include "sim/script/value.h"
 
@@ -24,19 +25,12 @@ enum sim_fault_kind script_fault_kind_first(const char *list)
     return sim_fault_kind_named(list, strcspn(list, ","), SIM_BY_FUZZERS);
 }
 
-static void set_text(lua_State *lua, const char *field, const char *text)
-{
-    (void)lua_pushstring(lua, text);
-    lua_setfield(lua, -2, field);
-}
-
 static void set_fuzzers(lua_State *lua, uint32_t users)
 {
     lua_newtable(lua);
     for (uint32_t user = 1; user <= SIM_BY_NEMESIS; user <<= 1) {
         if (users & user) {
-            lua_pushboolean(lua, true);
-            lua_setfield(lua, -2, sim_fault_user_name(user));
+            script_field_flag(lua, sim_fault_user_name(user), true);
         }
     }
     lua_setfield(lua, -2, "fuzzers");
@@ -88,24 +82,21 @@ int script_call_fault_kinds(lua_State *lua)
             continue;
         }
         lua_createtable(lua, 0, 8);
-        set_text(lua, "name", row->name);
-        set_text(lua, "alias", row->alias);
-        set_text(lua, "exclusion", row->exclusion);
-        set_text(lua, "needs", row->needs);
-        set_text(lua, "method", row->method);
-        set_text(lua, "undo", sim_fault_undo_method(row->undo));
+        script_field_text(lua, "name", row->name);
+        script_field_text(lua, "alias", row->alias);
+        script_field_text(lua, "exclusion", row->exclusion);
+        script_field_text(lua, "needs", row->needs);
+        script_field_text(lua, "method", row->method);
+        script_field_text(lua, "undo", sim_fault_undo_method(row->undo));
         set_fuzzers(lua, row->users);
         if (is_plain(row)) {
             lua_pushlightuserdata(lua, (void *)(uintptr_t)row);
             lua_pushcclosure(lua, inject, 1);
             lua_setfield(lua, -2, "inject");
         }
-        lua_pushboolean(lua, row->is_native);
-        lua_setfield(lua, -2, "native");
-        lua_pushboolean(lua, row->damages);
-        lua_setfield(lua, -2, "damages");
-        lua_pushinteger(lua, row->members_min);
-        lua_setfield(lua, -2, "members");
+        script_field_flag(lua, "native", row->is_native);
+        script_field_flag(lua, "damages", row->damages);
+        script_field_integer(lua, "members", row->members_min);
         if (row->alias) {
             lua_pushvalue(lua, -1);
             lua_setfield(lua, -3, row->alias);

@@ -5,6 +5,7 @@
 #include "sim/script/bindings/callbacks.h"
 #include "sim/script/bindings/member.h"
 #include "sim/script/faults/intercept.h"
+#include "sim/script/fields.h"
 #include "sim/script/needs.h"
 #include "sim/script/run/triggers.h"
 #include "sim/script/strict/replies.h"
@@ -34,12 +35,6 @@ struct question {
     bool is_accepted;
 };
 
-static void set_count(lua_State *lua, const char *name, uint64_t count)
-{
-    lua_pushinteger(lua, (lua_Integer)count);
-    lua_setfield(lua, -2, name);
-}
-
 /* The __index of an external core's message. A nil would make a comparison false without a word. */
 static int refuse_field(lua_State *lua)
 {
@@ -60,8 +55,7 @@ static void push_message(lua_State *lua, const struct sim_sent_message *message)
     if (message->type < RAFT_MSG_COUNT) {
         type = sim_coverage_message_text((uint32_t)message->type);
     }
-    (void)lua_pushstring(lua, type);
-    lua_setfield(lua, -2, "type");
+    script_field_text(lua, "type", type);
 
     if (!sim_target_can(script_target(lua), SIM_CAN_RAFT_MESSAGES)) {
         lua_newtable(lua);
@@ -75,12 +69,11 @@ static void push_message(lua_State *lua, const struct sim_sent_message *message)
     if (message->fields) {
         fields = *message->fields;
     }
-    set_count(lua, "term", fields.term);
-    set_count(lua, "index", fields.index);
-    set_count(lua, "commit", fields.commit);
-    set_count(lua, "entries", fields.entry_count);
-    lua_pushboolean(lua, fields.reject);
-    lua_setfield(lua, -2, "reject");
+    script_field_count(lua, "term", fields.term);
+    script_field_count(lua, "index", fields.index);
+    script_field_count(lua, "commit", fields.commit);
+    script_field_count(lua, "entries", fields.entry_count);
+    script_field_flag(lua, "reject", fields.reject);
     script_reply_mark(lua, SCRIPT_REPLY_PLAIN);
 }
 

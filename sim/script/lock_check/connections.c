@@ -2,6 +2,7 @@
 #include "sim/script/lock_check/connections.h"
 
 #include "sim/script/bindings/application.h"
+#include "sim/script/fields.h"
 #include "sim/world/programs/connection_log.h"
 #include "sim/world/programs/supervision.h"
 
@@ -10,12 +11,6 @@ static const char call[] = "client_check";
 static const struct sim_connection_log *log_of(lua_State *lua)
 {
     return sim_app_connection_log(script_run_check(lua, call)->world, script_check_machine(lua, 1, call));
-}
-
-static void set_count(lua_State *lua, const char *field, uint64_t count)
-{
-    lua_pushinteger(lua, (lua_Integer)count);
-    lua_setfield(lua, -2, field);
 }
 
 static void set_time(lua_State *lua, const char *field, uint64_t time_ns)
@@ -30,17 +25,15 @@ static void set_peer(lua_State *lua, uint32_t peer)
 {
     struct sim_app_view view;
     sim_app_view(script_run_check(lua, call)->world, peer, &view);
-    (void)lua_pushstring(lua, view.name);
-    lua_setfield(lua, -2, "peer");
+    script_field_text(lua, "peer", view.name);
 }
 
 static void push_connection(lua_State *lua, const struct sim_logged_connection *connection)
 {
     lua_newtable(lua);
     set_peer(lua, connection->peer);
-    set_count(lua, "port", connection->port);
-    lua_pushboolean(lua, connection->is_established);
-    lua_setfield(lua, -2, "is_established");
+    script_field_count(lua, "port", connection->port);
+    script_field_flag(lua, "is_established", connection->is_established);
 
     set_time(lua, "opened", connection->opened_ns);
     set_time(lua, "sent", connection->sent_ns);
@@ -51,7 +44,7 @@ static void push_connection(lua_State *lua, const struct sim_logged_connection *
     if (connection->received_bytes < size) {
         size = connection->received_bytes;
     }
-    set_count(lua, "size", connection->received_bytes);
+    script_field_count(lua, "size", connection->received_bytes);
     (void)lua_pushlstring(lua, (const char *)connection->tail, size);
     lua_setfield(lua, -2, "tail");
 }
@@ -60,8 +53,8 @@ static void push_closed(lua_State *lua, const struct sim_logged_peer *sum)
 {
     lua_newtable(lua);
     set_peer(lua, sum->peer);
-    set_count(lua, "count", sum->closed_count);
-    set_count(lua, "answered", sum->answered_count);
+    script_field_count(lua, "count", sum->closed_count);
+    script_field_count(lua, "answered", sum->answered_count);
     if (sum->answered_count > 0) {
         push_connection(lua, &sum->last);
         lua_setfield(lua, -2, "last");

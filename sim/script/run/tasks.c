@@ -10,6 +10,7 @@
 #include "sim/script/catalogue/continuation.h"
 #include "sim/script/diagnostics/anchor.h"
 #include "sim/script/diagnostics/run_warnings.h"
+#include "sim/script/fields.h"
 #include "sim/script/handle.h"
 #include "sim/script/lines/log.h"
 #include "sim/script/needs.h"
@@ -358,10 +359,8 @@ int script_push_error(lua_State *lua, const char *code, bool is_unknown)
 {
     lua_pushboolean(lua, 0);
     lua_createtable(lua, 0, 2);
-    (void)lua_pushstring(lua, code);
-    lua_setfield(lua, -2, "code");
-    lua_pushboolean(lua, is_unknown);
-    lua_setfield(lua, -2, "unknown");
+    script_field_text(lua, "code", code);
+    script_field_flag(lua, "unknown", is_unknown);
     script_reply_mark(lua, SCRIPT_REPLY_ERROR);
     return 2;
 }

@@ -1,5 +1,6 @@
 /* Strings of values that show no address, and none of the collector's business. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/fields.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/value.h"
 
@@ -79,8 +80,7 @@ void script_string_open(lua_State *lua)
     lua_pop(lua, 1);
     (void)lua_pushliteral(lua, "");
     if (lua_getmetatable(lua, -1) != 0) {
-        lua_pushboolean(lua, 0);
-        lua_setfield(lua, -2, "__metatable");
+        script_field_flag(lua, "__metatable", 0);
         lua_pop(lua, 1);
     }
     lua_pop(lua, 1);

@@ -4,6 +4,7 @@
 #include "sim/base/compare.h"
 #include "sim/base/nearest.h"
 #include "sim/base/text.h"
+#include "sim/script/fields.h"
 #include "sim/script/sandbox/sandbox.h"
 #include "sim/script/strict/mistakes.h"
 
@@ -107,8 +108,7 @@ static void make_metatable(lua_State *lua, enum script_reply kind)
     } else {
         lua_newtable(lua);
     }
-    lua_pushinteger(lua, kind);
-    lua_setfield(lua, -2, "__reply");
+    script_field_integer(lua, "__reply", kind);
 
     (void)lua_pushstring(lua, kinds[kind].noun);
     lua_rotate(lua, -3, -1);
@@ -125,8 +125,7 @@ void script_reply_mark(lua_State *lua, enum script_reply kind)
         lua_pop(lua, 1);
         lua_newtable(lua);
         for (const char *const *name = kinds[kind].optional; *name; name++) {
-            lua_pushboolean(lua, true);
-            lua_setfield(lua, -2, *name);
+            script_field_flag(lua, *name, true);
         }
         make_metatable(lua, kind);
         lua_pushvalue(lua, -1);

@@ -2,11 +2,12 @@
 #include "sim/script/tape/tape.h"
 
 #include "sim/base/memory.h"
-#include "sim/script/bindings/leader_search.h"
 #include "sim/script/bindings/client.h"
+#include "sim/script/bindings/leader_search.h"
 #include "sim/script/dist.h"
 #include "sim/script/faults/fuzz.h"
 #include "sim/script/faults/kinds.h"
+#include "sim/script/fields.h"
 #include "sim/script/modules.h"
 #include "sim/script/tape/events.h"
 #include "sim/script/tape/marks.h"
@@ -244,10 +245,8 @@ static void add_fault(void *context, const struct script_class *class, const cha
     lua_newtable(lua);
     (void)lua_rawgetp(lua, LUA_REGISTRYINDEX, class);
     lua_setfield(lua, -2, "methods");
-    (void)lua_pushstring(lua, method);
-    lua_setfield(lua, -2, "name");
-    lua_pushboolean(lua, script_fault_always_injects(class, method));
-    lua_setfield(lua, -2, "injects");
+    script_field_text(lua, "name", method);
+    script_field_flag(lua, "injects", script_fault_always_injects(class, method));
     lua_rawseti(lua, -2, (lua_Integer)lua_rawlen(lua, -2) + 1);
 }
 

@@ -3,6 +3,7 @@
 #include "sim/script/tape/tape_function.h"
 
 #include "sim/script/diagnostics/source.h"
+#include "sim/script/fields.h"
 
 /* From the "(" of the outermost function that spans these lines to its "end". */
 static struct base_bytes find_body(struct base_bytes text, uint32_t first_line, uint32_t last_line)
@@ -35,8 +36,7 @@ static void push_upvalues(lua_State *lua, int function)
         lua_createtable(lua, 0, 3);
         lua_insert(lua, -2);
         lua_setfield(lua, -2, "value");
-        (void)lua_pushstring(lua, name);
-        lua_setfield(lua, -2, "name");
+        script_field_text(lua, "name", name);
         lua_pushlightuserdata(lua, lua_upvalueid(lua, function, i));
         lua_setfield(lua, -2, "id");
         lua_rawseti(lua, -2, i);

@@ -1,5 +1,6 @@
 /* The parser of HTTP responses, for network.lua. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/script/fields.h"
 #include "sim/servers/drivers/lua_driver.h"
 
 #include "sim/servers/server/protocols/http_parser.h"
@@ -29,8 +30,7 @@ static void push_head(lua_State *lua, const struct server_http_parser *parser)
     struct base_bytes name;
     struct base_bytes value;
     lua_newtable(lua);
-    lua_pushinteger(lua, parser->status);
-    lua_setfield(lua, -2, "status");
+    script_field_integer(lua, "status", parser->status);
     lua_newtable(lua);
     for (struct base_bytes rest = base_buffer_view(&parser->headers);
          server_http_take_header(&rest, &name, &value);) {

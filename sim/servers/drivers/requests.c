@@ -2,18 +2,13 @@
  * revision, so the checkers treat each key as a register. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/client/swap.h"
+#include "sim/script/fields.h"
 #include "sim/servers/drivers/lua_driver.h"
 #include "sim/world/client/lease_reader.h"
 
 static void set_bytes(lua_State *lua, const char *name, struct base_bytes bytes)
 {
     driver_push_bytes(lua, bytes);
-    lua_setfield(lua, -2, name);
-}
-
-static void set_integer(lua_State *lua, const char *name, int64_t number)
-{
-    lua_pushinteger(lua, number);
     lua_setfield(lua, -2, name);
 }
 
@@ -33,7 +28,7 @@ static const char *describe_op(lua_State *lua, const struct kv_op *op)
     }
     set_bytes(lua, "key", op->key);
     set_bytes(lua, "value", op->value);
-    set_integer(lua, "lease", op->lease);
+    script_field_integer(lua, "lease", op->lease);
     if (op->range_end.size > 0) {
         return "key ranges";
     }
@@ -47,9 +42,9 @@ void driver_push_request(lua_State *lua, const struct wire_request *request)
         [WIRE_LEASE_GRANT] = "grant", [WIRE_LEASE_KEEPALIVE] = "renew",  [WIRE_LEASE_REVOKE] = "revoke",
         [WIRE_STATUS] = "status",     [WIRE_LEASE_TIME_TO_LIVE] = "ttl", [WIRE_WATCH_CREATE] = "watches"};
     lua_newtable(lua);
-    set_integer(lua, "id", (int64_t)request->id);
-    set_integer(lua, "lease", request->lease);
-    set_integer(lua, "ttl", request->ttl_s);
+    script_field_integer(lua, "id", (int64_t)request->id);
+    script_field_integer(lua, "lease", request->lease);
+    script_field_integer(lua, "ttl", request->ttl_s);
     if (request->kind == WIRE_OPERATION) {
         set_bytes(lua, "name", request->operation.function);
         set_bytes(lua, "arguments", request->operation.arguments);

@@ -9,6 +9,7 @@
  * removal no longer lists it, or it has disappeared from a member list of its cluster. That evidence is tied to
  * the member's id, so it does not apply once the machine rejoins under a new one. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/check/id_sets.h"
 #include "sim/servers/server/state.h"
 
 #include "core/raft/id_set.h"
@@ -159,15 +160,10 @@ void server_saw_entry(struct server_node *node, raft_index index, raft_term term
     }
 }
 
-static bool is_same_set(const struct raft_id_set *a, const struct raft_id_set *b)
-{
-    return a->count == b->count && memcmp(a->ids, b->ids, a->count * sizeof a->ids[0]) == 0;
-}
-
 void server_saw_configuration(struct server_node *node, const struct raft_conf_state *configuration)
 {
-    if (is_same_set(&configuration->voters, &node->configuration.voters) &&
-        is_same_set(&configuration->learners, &node->configuration.learners)) {
+    if (check_is_same_set(&configuration->voters, &node->configuration.voters) &&
+        check_is_same_set(&configuration->learners, &node->configuration.learners)) {
         return;
     }
     node->configuration = *configuration;

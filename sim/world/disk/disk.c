@@ -23,6 +23,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/world/disk/bandwidth.h"
+#include "sim/world/disk/chosen_files.h"
 #include "sim/world/disk/observer.h"
 #include "sim/world/disk/posix.h"
 #include "sim/world/disk/state.h"
@@ -73,10 +74,7 @@ static struct disk_operation *operation_at(const struct disk_device *device, uin
 static void grow_operations(struct disk_device *device)
 {
     uint32_t capacity = device->capacity == 0 ? 16 : device->capacity * 2;
-    struct disk_operation *operations = calloc(capacity, sizeof operations[0]);
-    if (!operations) {
-        abort();
-    }
+    struct disk_operation *operations = sim_allocate(capacity * sizeof operations[0]);
     for (uint32_t i = 0; i < device->count; i++) {
         operations[i] = *operation_at(device, i);
     }
@@ -891,10 +889,9 @@ uint64_t sim_disk_waiting_since(const struct sim_disk *disk)
 
 const char *sim_disk_name(const struct sim_disk *disk, disk_file file)
 {
-    for (uint32_t i = 0; i < disk->name_count; i++) {
-        if (disk->names[i].inode + 1 == file) {
-            return disk->names[i].text;
-        }
+    const char *name = sim_disk_name_of(disk, file);
+    if (!name) {
+        return "";
     }
-    return "";
+    return name;
 }

@@ -2,6 +2,7 @@
 #define _DEFAULT_SOURCE /* tzset */
 #include "sim/world/guest/load.h"
 
+#include "sim/base/memory.h"
 #include "sim/world/guest/library/coverage.h"
 #include "sim/world/guest/library/mappings.h"
 #include "sim/world/guest/library/memory.h"
@@ -105,10 +106,7 @@ static bool open_object(struct guest_core *core, const char *path, char *why, ui
 
 struct guest_core *guest_open(const char *path, const char *options, char *why, uint32_t why_size)
 {
-    struct guest_core *core = calloc(1, sizeof *core);
-    if (!core) {
-        abort();
-    }
+    struct guest_core *core = sim_allocate(sizeof *core);
     core->options = options ? options : "";
     warm_up();
     bool is_command = strncmp(path, "exec:", 5) == 0;

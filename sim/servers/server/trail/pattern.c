@@ -6,20 +6,16 @@
 #include "sim/base/memory.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <string.h>
 
 enum { DISTINCTIVE_BYTES = 3, LONG_BYTES = 6 };
 
 static const char base64[] = SIM_BASE64_DIGITS;
 
-static bool is_digit(uint8_t byte)
-{
-    return byte >= '0' && byte <= '9';
-}
-
 static bool is_alphanumeric(uint8_t byte)
 {
-    return is_digit(byte) || (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z');
+    return isdigit(byte) || (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z');
 }
 
 /* Adds the digits of `width` bits each that lie in the value, from its bit `first` up to bit `end`. Zeros pad the value. */
@@ -52,7 +48,7 @@ void server_pattern_init(struct server_pattern *pattern, struct base_bytes value
     memcpy(pattern->forms[0].bytes, value.data, value.size);
     pattern->forms[pattern->form_count++].size = value.size;
     for (size_t at = 0; at < value.size; at++) {
-        pattern->is_number &= is_digit(value.data[at]);
+        pattern->is_number &= isdigit(value.data[at]);
     }
 
     size_t bits = 8 * value.size;
@@ -116,10 +112,10 @@ static bool is_inside_word(struct base_bytes bytes, size_t start, size_t end)
 static bool is_inside_long_number(struct base_bytes bytes, size_t start, size_t end)
 {
     size_t count = 0;
-    for (; count < LONG_BYTES && start > 0 && is_digit(bytes.data[start - 1]); start--) {
+    for (; count < LONG_BYTES && start > 0 && isdigit(bytes.data[start - 1]); start--) {
         count++;
     }
-    for (; count < LONG_BYTES && end < bytes.size && is_digit(bytes.data[end]); end++) {
+    for (; count < LONG_BYTES && end < bytes.size && isdigit(bytes.data[end]); end++) {
         count++;
     }
     return count == LONG_BYTES;

@@ -2,6 +2,7 @@
 #include "sim/world/ending/rules/configuration.h"
 
 #include "core/raft/conf_change.h"
+#include "sim/check/id_sets.h"
 
 #include <assert.h>
 #include <string.h>
@@ -18,11 +19,6 @@ static bool has_undone_removal(const struct ending_restart *restart)
     return false;
 }
 
-static bool is_same_set(const struct raft_id_set *a, const struct raft_id_set *b)
-{
-    return a->count == b->count && memcmp(a->ids, b->ids, a->count * sizeof a->ids[0]) == 0;
-}
-
 struct sim_applied_configuration ending_newest_configuration(const struct ending_restart *restart)
 {
     struct sim_applied_configuration present = restart->present;
@@ -36,7 +32,7 @@ struct sim_applied_configuration ending_newest_configuration(const struct ending
         return present;
     }
 
-    former.is_forgotten = !is_same_set(&present.state->voters, &former.state->voters) ||
-                          !is_same_set(&present.state->voters_outgoing, &former.state->voters_outgoing);
+    former.is_forgotten = !check_is_same_set(&present.state->voters, &former.state->voters) ||
+                          !check_is_same_set(&present.state->voters_outgoing, &former.state->voters_outgoing);
     return former;
 }

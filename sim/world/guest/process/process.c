@@ -3,6 +3,7 @@
 #include "sim/world/guest/process/process.h"
 
 #include "sim/base/child_wait.h"
+#include "sim/base/memory.h"
 #include "sim/world/guest/process/file_watch.h"
 #include "sim/world/guest/process/last_lines.h"
 #include "sim/world/guest/process/watchdog.h"
@@ -116,10 +117,7 @@ struct guest_process *guest_process_new(const char *command)
 {
     int to[2] = {-1, -1};
     int from[2] = {-1, -1};
-    struct guest_process *process = calloc(1, sizeof *process);
-    if (!process) {
-        abort();
-    }
+    struct guest_process *process = sim_allocate(sizeof *process);
     process->watch = -1;
     guest_silence_watch();
     (void)signal(SIGPIPE, SIG_IGN); /* An early exit then shows as a write error. */

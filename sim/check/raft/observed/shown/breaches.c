@@ -64,10 +64,8 @@ static void make_room(struct shown_run *run, enum check_shown_rule rule)
     }
 
     run->rule_counts[rule]++;
-    if (run->breach_count == run->breach_capacity) {
-        run->breach_capacity = check_grown(run->breach_capacity, run->breach_count + 1);
-        run->breaches = check_resize(run->breaches, run->breach_capacity, sizeof(struct check_breach *));
-    }
+    run->breaches = check_reserve(run->breaches, &run->breach_capacity, run->breach_count + 1,
+                                  sizeof(struct check_breach *));
 }
 
 struct check_breach *shown_breach(struct check_rules *rules, const struct rules_member *member,
