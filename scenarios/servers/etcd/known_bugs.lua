@@ -54,20 +54,20 @@ local bugs = {
     id = "#15220", title = "A progress notification overtakes events", fixed = { "3.4.25", "3.5.8" },
     symptoms = { "watch: progress notification overtook an event", "watch: current watch canceled" },
     cause = causes.requested_progress, reproductions = { "15220-early-progress.lua", "15220-canceled-watch.lua" },
-    detection = "0.5 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#15247", title = "A deposed leader renews and revokes leases", fixed = { "3.4.31", "3.5.13" },
     symptoms = { EARLY, DENIED, TOO_SHORT, REVIVED }, cause = causes.no_leadership_check,
     reproductions = { "15247-revoked-lease.lua" },
     breaks = { "leader.lease-kept" },
-    detection = "1.0 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#15271", title = "A watch repeats events after a snapshot", fixed = { "3.4.25", "3.5.8" },
     symptoms = { "watch: event repeated or out of order" }, cause = causes.watch_after_snapshot,
     reproductions = { "15271-repeated-events.lua" },
-    detection = "3.2 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     -- From 3.6 on, the member that replies waits for its own Raft, which does not cover the leader's.
@@ -78,13 +78,13 @@ local bugs = {
     id = "#17529", title = "A slow watch skips events", fixed = { "3.4.31", "3.5.13" },
     symptoms = MISSING_EVENT, cause = causes.compaction_overtakes_watch,
     reproductions = { "17529-starved-watch.lua" },
-    detection = "8.3 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#17642", title = "A lease lookup during a change of leader returns 292 years", fixed = { "3.4.32", "3.5.14" },
     symptoms = { TOO_LONG }, cause = causes.lookup_without_countdown,
     reproductions = { "17642-lookup-during-election.lua" },
-    detection = "2.4 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#17780", title = "The revision decreases after an interrupted compaction", fixed = { "3.4.32", "3.5.14" },
@@ -92,20 +92,20 @@ local bugs = {
     scopes = MEMBER_OR_CLUSTER, cause = causes.compaction_loses_revision,
     reproductions = { "17780-revision-decreases.lua", "17780-by-snapshot.lua" },
     breaks = { "partition.heal" },
-    detection = "7.1 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#18055", title = "A member panics when it receives two snapshots in quick succession",
     symptoms = { "assertion: *failed to open snapshot backend*", "assertion: *file doesn't exist*applySnapshot]" },
     scopes = MEMBER, cause = damage.crash(causes.two_snapshots), reproductions = { "18055-two-snapshots.lua" },
     breaks = { "partition.heal" },
-    detection = "29 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#18089", title = "A watch misses a deletion at the compaction revision", fixed = { "3.4.34", "3.5.16" },
     symptoms = MISSING_EVENT, cause = causes.compacted_delete,
     reproductions = { "18089-missed-delete.lua" },
-    detection = "0.2 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#18667", title = "Members disagree about a transaction that reads at a revision", fixed = { "3.7.0" },
@@ -114,7 +114,7 @@ local bugs = {
       "history: write applied at another revision", "history: stale read",
     },
     scopes = { "key", "cluster" }, cause = causes.diverging_transaction, reproductions = { "18667-diverging-txn.lua" },
-    detection = "1.9 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "#18810", title = "A member panics after a failed defragmentation", fixed = { "3.4.35", "3.5.17" },
@@ -126,7 +126,7 @@ local bugs = {
     fixed = { "3.4.36", "3.5.18" },
     symptoms = MISSING_EVENT, cause = causes.compacted_delete_after_crash,
     reproductions = { "19179-missed-delete-after-crash.lua" },
-    detection = "3.7 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#19296", title = "A watch through the gRPC proxy stalls after a member has refused its expired token",
@@ -138,7 +138,7 @@ local bugs = {
     symptoms = { "watch: unrequested event" },
     scopes = WATCH, cause = damage.watch(causes.future_watch_after_snapshot),
     reproductions = { "20221-future-watch.lua" },
-    detection = "6.0 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#20271", title = "A defragmentation undoes a snapshot", fixed = { "3.4.38", "3.5.23", "3.6.5" },
@@ -146,32 +146,32 @@ local bugs = {
     scopes = MEMBER_OR_CLUSTER, cause = causes.defragmentation_during_snapshot,
     reproductions = { "20271-defrag-during-snapshot.lua" },
     breaks = { "several.at-once", "partition.heal" },
-    detection = "4.1 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#20418", title = "A resumed leader serves a stale read", since = { "3.4.20" },
     fixed = { "3.4.42", "3.5.28", "3.6.9" },
     symptoms = { "history: stale read", "commit: stale read index", "commit: read index without a quorum" },
     cause = causes.late_read_confirmation, reproductions = { "20418-stale-read.lua" },
-    detection = "30 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#20709", title = "A watch from revision -1 makes other watches miss events",
     fixed = { "3.4.38", "3.5.24", "3.6.6" }, symptoms = MISSING_EVENT,
     cause = causes.negative_watch, reproductions = { "20709-negative-watch.lua" },
-    detection = "7.5 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#20874", title = "A follower cannot promote a learner if authentication is enabled",
     fixed = { "3.5.28", "3.6.6" }, symptoms = { "expect: *a healthy cluster accepts a valid promotion*" },
     cause = causes.promotion_without_token, reproductions = { "20874-promotion-with-auth.lua" },
-    detection = "8.4 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#20893", title = "A forced cluster keeps a learner", fixed = { "3.5.25", "3.6.6" },
     symptoms = { "configuration: member survived a forced restart" },
     scopes = CLUSTER, cause = causes.learner_in_forced_snapshot, reproductions = { "20893-forced-learner.lua" },
-    detection = "2.8 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#21681", title = "A transaction returns a previous value that the user may not read",
@@ -182,45 +182,45 @@ local bugs = {
     id = "#21694", title = "An update lists a learner as a voter", fixed = { "3.5.31", "3.6.12" },
     symptoms = { "configuration: unrequested promotion took effect" },
     scopes = MEMBER, cause = causes.updated_learner, reproductions = { "21694-updated-learner.lua" },
-    detection = "2.3 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "#21845", title = "A grant does not reduce a permission if another one starts at the same key",
     symptoms = { UNPERMITTED }, cause = causes.permission_not_reduced,
     reproductions = { "21845-permission-not-reduced.lua" },
-    detection = "31 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#21966", title = "A status request makes a removed member panic",
     symptoms = { "assertion: *failed to find local ID*" },
     scopes = MEMBER, cause = damage.crash(causes.status_of_removed_member),
     reproductions = { "21966-status-panic.lua" },
-    detection = "49 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "#22209", title = "A keys-only read omits the lease", since = { "3.7.0" },
     symptoms = { "history: keys-only read omits the lease" }, cause = causes.keys_only_read,
     reproductions = { "22209-keys-only-lease.lua" },
-    detection = "1.5 on 3.7.1",
+    detection = "3.7.1",
   },
   {
     id = "#22340", title = "A member cannot start after a power loss, if its file system reorders directory changes",
     symptoms = { NO_SNAPSHOT },
     scopes = MEMBER, cause = causes.lost_snapshot_file, reproductions = { "22340-lost-snapshot-file.lua" },
-    detection = "18 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "#22376", title = "A compaction loses a key that one transaction deleted and put",
     symptoms = { "durability: acknowledged write lost", "assertion: *range failed to find revision pair*" },
     scopes = { "key", "member" }, cause = causes.recreated_key_compacted,
     reproductions = { "22376-recreated-key-lost.lua" },
-    detection = "1.5 on 3.7.1",
+    detection = "3.7.1",
   },
   {
     -- The fix is etcd's commit b7ad746bf, which keeps the permission check when an alarm is raised.
     id = "#22386", title = "A member checks no write permission while a space alarm is active", fixed = { "3.6.0" },
     symptoms = { UNPERMITTED }, cause = causes.write_during_alarm, reproductions = { "22386-delete-during-alarm.lua" },
-    detection = "15 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "#22442", title = "A leader is elected without committed entries",
@@ -243,26 +243,26 @@ local bugs = {
     id = "raft#533", title = "The last voter serves a stale read after the leader's removal", since = { "3.6.0" },
     link = report "sole-voter-read", symptoms = { "history: stale read" },
     scopes = MEMBER, cause = causes.read_before_first_commit, reproductions = { "533-sole-voter-read.lua" },
-    detection = "4.8 on 3.7.1",
+    detection = "3.7.1",
   },
   {
     id = "raft#558", title = "After a torn write, a minority elects a second leader", link = RAFT_ISSUES .. "558",
     symptoms = { "configuration: campaign two changes behind" },
     scopes = CLUSTER, cause = causes.torn_commit_index, reproductions = { "558-torn-commit.lua" },
     breaks = { "partition.minority-side", "several.at-once" },
-    detection = "0.3 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "GHSA-rfx7-8w68-q57q", title = "A nested transaction skips the permission check",
     fixed = { "3.4.42", "3.5.28", "3.6.9" }, symptoms = { UNPERMITTED }, cause = causes.nested_transaction,
     reproductions = { "nested-transaction-permission.lua" },
-    detection = "0.8 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "GHSA-xg4h-6gfc-h4m8", title = "A watch reaches beyond the user's permission",
     fixed = { "3.5.33", "3.6.14", "3.7.1" }, symptoms = { UNPERMITTED }, cause = causes.open_ended_watch,
     reproductions = { "watch-beyond-permission.lua" },
-    detection = "2.2 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "auth-during-snapshot", title = "A permission check panics while a member installs a snapshot",
@@ -271,7 +271,7 @@ local bugs = {
     scopes = MEMBER, cause = damage.crash(causes.permission_check_during_snapshot),
     reproductions = { "auth-during-snapshot.lua" },
     breaks = { "partition.heal" },
-    detection = "3.1 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "checkpoint-after-renewal", title = "A lease checkpoint undoes a renewal",
@@ -293,7 +293,7 @@ local bugs = {
     since = { "3.5.5" }, link = report "compaction-at-zero",
     symptoms = { "expect: *healthy members raise no alarm*", "expect: *members agree on their hashes*" },
     scopes = CLUSTER, cause = causes.cached_hash_of_revision_zero, reproductions = { "compaction-at-zero.lua" },
-    detection = "37 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "compaction-before-start", title = "Automatic compaction panics during the initial corruption check",
@@ -301,27 +301,27 @@ local bugs = {
     symptoms = { "assertion: *nil pointer dereference [at *processInternalRaftRequestOnce]" },
     scopes = MEMBER, cause = damage.crash(causes.compaction_before_start),
     reproductions = { "compaction-before-start.lua" },
-    detection = "1.5 on 3.7.1",
+    detection = "3.7.1",
   },
   {
     id = "compare-only", title = "An isolated member answers a transaction that only compares", link = GROVE,
     symptoms = { "history: stale read in a transaction that only compares" },
     cause = causes.comparison_without_quorum, reproductions = { "compare-only.lua" },
     breaks = { "partition.minority-side" },
-    detection = "0.4 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "current-watch", title = "A snapshot cancels a watch that has missed nothing", link = GROVE,
     symptoms = { "watch: current watch canceled" }, cause = causes.watch_canceled_by_snapshot,
     reproductions = { "current-watch.lua" },
-    detection = "5.6 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "denied-lease", title = "A deposed leader reports a live lease as expired", since = SHORTCUT,
     link = report "leadership-shortcut", symptoms = { DENIED }, cause = causes.denied_lease,
     reproductions = { "denied-lease.lua" },
     breaks = { "leader.lease-kept" },
-    detection = "5.2 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "dropped-change", title = "A dropped membership change extends every lease",
@@ -332,13 +332,13 @@ local bugs = {
     id = "removed-leader", title = "A removed leader serves a stale read if one voter remains (raft#534)",
     link = report "removed-leader", symptoms = { "history: stale read", "commit: read index without a quorum" },
     scopes = MEMBER, cause = causes.read_on_removed_leader, reproductions = { "removed-leader.lua" },
-    detection = "0.8 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "empty-alarm", title = "An alarm without a type and a member makes all members exit", fixed = { "3.5.0" },
     link = "https://github.com/etcd-io/etcd/commit/ae194c147024466f729cbcc2bf035d224fe3a198",
     symptoms = { "assertion: *key required*" }, cause = causes.empty_alarm, reproductions = { "empty-alarm.lua" },
-    detection = "2.9 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "empty-key-permission", title = "A permission for a range from the empty key grants nothing",
@@ -353,7 +353,7 @@ local bugs = {
     reproductions = {
       "false-corruption-alarm.lua", "false-corruption-after-compaction.lua", "false-corruption-at-start.lua",
     },
-    detection = "8.6 on 3.7.1",
+    detection = "3.7.1",
   },
   {
     id = "forced-cluster", title = "A member that joins a forced cluster lacks an acknowledged write",
@@ -370,7 +370,7 @@ local bugs = {
     symptoms = { "progress: *there is no leader*", "expect: *a quorum that restarts after a removal elects a leader*" },
     scopes = CLUSTER, cause = causes.forgotten_removal, reproductions = { "forgotten-removal.lua" },
     breaks = { "majority.recovers" },
-    detection = "1.5 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "former-id", title = "A member that is added again takes its former id from a peer that applies late",
@@ -381,7 +381,7 @@ local bugs = {
     id = "invalid-peer-url", title = "An update with an invalid peer URL makes the other members panic",
     link = report "invalid-peer-url", symptoms = { "assertion: *ewURLs*" }, cause = causes.invalid_peer_url,
     reproductions = { "invalid-peer-url.lua" },
-    detection = "16 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     -- The release is inferred: its request for a peer's version has a timeout.
@@ -411,7 +411,7 @@ local bugs = {
     id = "previous-value-race", title = "A watch's first events lack their previous values",
     link = report "previous-value-race", symptoms = { "watch: previous value missing" },
     cause = causes.event_before_watch_options, reproductions = { "previous-value-race.lua" },
-    detection = "5.4 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "promotion-after-demotion", title = "A former leader keeps revoking leases that its successor renews",
@@ -441,20 +441,20 @@ local bugs = {
     id = "rejected-update", title = "A rejected member update takes effect after a restart", since = { "3.7.0" },
     link = report "rejected-update", symptoms = { "configuration: rejected URL update took effect" },
     cause = causes.rejected_update_replayed, reproductions = { "rejected-update-replayed.lua" },
-    detection = "10 on 3.7.1",
+    detection = "3.7.1",
   },
   {
     -- No changelog lists a fix. 3.5 saves its consistent index with every commit.
     id = "rejected-write", title = "A restart applies a write that a space alarm rejected", not_seen = { "3.5.16" },
     symptoms = { "history: stale read" },
     scopes = CLUSTER, cause = causes.rejected_write_replayed, reproductions = { "rejected-write-replayed.lua" },
-    detection = "45 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "renewal-behind-checkpoint", title = "A lease expires while its renewal waits for a checkpoint",
     link = report "renewal-behind-checkpoint", symptoms = { EARLY }, cause = causes.renewal_behind_checkpoint,
     reproductions = { "renewal-behind-checkpoint.lua" },
-    detection = "7.9 on 3.7.1",
+    detection = "3.7.1",
   },
   {
     id = "renewal-by-deposed-leader", title = "A deposed leader acknowledges a renewal that is lost", since = SHORTCUT,
@@ -468,7 +468,7 @@ local bugs = {
     id = "renewal-during-expiry", title = "A renewal is acknowledged although its lease expired meanwhile",
     link = report "renewal-behind-checkpoint", symptoms = { EARLY }, cause = causes.renewal_during_expiry,
     reproductions = { "renewal-during-expiry.lua" },
-    detection = "0.8 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "read-without-logger", title = "A read makes a member panic if Raft does not take it in time",
@@ -503,7 +503,7 @@ local bugs = {
     scopes = LEASE, cause = causes.revoked_lease(causes.revocation_after_stall),
     reproductions = { "revocation-after-stall.lua" },
     breaks = { "leader.lease-kept" },
-    detection = "5.1 on 3.5.30",
+    detection = "3.5.30",
   },
   {
     id = "snapshot-term", title = "A deposed leader sends a snapshot that is newer than its message's term",
@@ -528,7 +528,7 @@ local bugs = {
     id = "superseded-event", title = "A watch at the compaction revision misses the first of two events of a key",
     link = report "superseded-event", symptoms = MISSING_EVENT,
     cause = causes.superseded_event_compacted, reproductions = { "superseded-event.lua" },
-    detection = "57 on 3.4.23",
+    detection = "3.4.23",
   },
   {
     id = "transfer-in-replay", title = "A transfer of leadership makes a restarted member panic", link = GROVE,
@@ -540,7 +540,7 @@ local bugs = {
     link = report "two-additions", symptoms = { "commit: commit two changes behind" },
     scopes = CLUSTER, cause = causes.two_changes_unapplied, reproductions = { "two-additions.lua" },
     breaks = { "partition.minority-side" },
-    detection = "0.7 on 3.7.1",
+    detection = "3.7.1",
   },
   {
     id = "unsynced-recovery", title = "A restarted member acknowledges records that it has only in the page cache",
@@ -551,7 +551,7 @@ local bugs = {
     id = "watch-from-now", title = "A watch from now delivers an event that its confirmation includes",
     since = { "3.4.38", "3.5.22", "3.6.2" }, link = report "watch-from-now", symptoms = { "watch: unrequested event" },
     cause = causes.write_during_watch_creation, reproductions = { "watch-from-now.lua" },
-    detection = "0.4 on 3.5.30",
+    detection = "3.5.30",
   },
 }
 
