@@ -54,6 +54,7 @@ RESULTS = [
     Result("bound", "run bound.lua", 1, "max of took", "replay explain"),
     Result("estimate", "run results.lua --filter estimate", 1, "mean of drawn", "replay explain", cheaper={"explain": "--runs 2"}),
     Result("objective", "run --cluster tight.lua --seeds 1 --filter 'leader loses'", 1, "write_gap", "sweep",
+           {"sweep": 0, "run": 0} if IS_DEEP else {},  # Only the whole sweep has timeouts that meet the objective.
            cheaper={"sweep": "--seeds 1 --filter 100/1000", "explain": "--runs 1 --time 1us"}),
     Result("sometimes", "run never.lua", 1, "never true", "replay", {"replay": 0}),
     Result("difference", f"run compare.lua --seed 1 {SERVER} --server-binary ./new --base-binary ./base", 1, "wrong",

@@ -131,7 +131,7 @@ return {
   },
   {
     id = "unsynced-transfer", title = "A member cannot start after a power loss that follows a state transfer by rsync",
-    symptoms = { "assertion: *signal 6 [at libgalera_smm.so*" },
+    symptoms = { "assertion: *signal 6 *[at libgalera_smm.so*" },
     consequences = { "assertion: *[ERROR] Aborting", "isolation: lost-write" },
     cause = function(run) return is_transfer_unsynced(run) or is_acknowledger_ruined(run) end,
   },
@@ -139,7 +139,7 @@ return {
     id = "tc-log-header", title = "A member cannot start after it died while it created or removed tc.log",
     reproductions = { "tc-log-header.lua" },
     symptoms = { "assertion: *[ERROR] Aborting" },
-    consequences = { "assertion: *signal 6 [at libgalera_smm.so*" },
+    consequences = { "assertion: *signal 6 *[at libgalera_smm.so*" },
     cause = is_header_missing,
   },
 }

@@ -87,6 +87,7 @@ for name in dqlite mariadb nats; do
 done
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
+    test_case "the slower servers"
     gives 0 'nondeterminism: none' server redis
     gives 1 'known bug undiscovered-replica' run scenarios/servers/redis/undiscovered-replica.lua --server redis --fail-fast
     for name in consul galera hashicorp postgres; do
@@ -96,7 +97,7 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     gives 0 '#697' list --bugs --server consul
     gives 0 '^A majority [a-z ]* .* [1-9] of [1-9]$' run scenarios/servers/claims --brief --server hashicorp --seeds 1 --json claims.json
     is "hashicorp's rebuilding of a cluster" held "$(claim_verdict claims.json majority.disaster)"
-    is "hashicorp's claims with a result" 24 "$(awk '/^(A|The) .* [0-9]+ of [0-9]+$/ { sum += $NF } END { print sum }' out)"
+    is "hashicorp's claims with a result" 24 "$(awk '/^(A|The|Bootstrap:) .* [0-9]+ of [0-9]+$/ { sum += $NF } END { print sum }' out)"
     gives 0 '1 held' run "$root/tests/servers/server/drivers/interrupted_founder.lua" --server galera
     if grep -q '^12' /etc/debian_version; then
         reproduces galera tc-log-header
