@@ -124,9 +124,20 @@ static int add_bug(lua_State *lua)
     return 0;
 }
 
+/* native.renew_budget(): each cause may use a whole budget of instructions. If they shared one, a long log and a
+ * large catalogue would together look like an endless loop. */
+static int renew_budget(lua_State *lua)
+{
+    script_state_begin_step(script_state_of(lua));
+    return 0;
+}
+
 static void push_natives(lua_State *lua, struct request *request)
 {
-    static const luaL_Reg on_request[] = {{"explains", explains}, {"add_damage", add_damage}, {NULL, NULL}};
+    static const luaL_Reg on_request[] = {{"explains", explains},
+                                          {"add_damage", add_damage},
+                                          {"renew_budget", renew_budget},
+                                          {NULL, NULL}};
     static const luaL_Reg on_finding[] = {{"matches", matches},
                                           {"set_bug", set_bug},
                                           {"add_match", add_match},

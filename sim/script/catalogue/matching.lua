@@ -222,6 +222,7 @@ function catalogue.identify(run, facts)
   for index, bug in ipairs(bugs) do
     local has_symptom, reason = any_matches(bug.symptoms), doubt(bug, versions)
     run.has_symptom = has_symptom
+    native.renew_budget()
     local has_cause, damages = look_for_cause(bug, run, not reason)
     if has_cause and not reason then
       -- A bug that is known to have this symptom names the finding before one that only may have led to it.

@@ -34,6 +34,14 @@ on_kv 2 'has no catalogue' cause --known shipped
 gives 2 'has no catalogue' list --bugs --server d.lua
 gives 2 'add --server' list --bugs
 
+test_case "each cause has its own budget of instructions"
+slow="title = 'Slow', symptoms = { 'assertion: *' }, cause = function() for _ = 1, 60000000 do end return false end"
+catalogue '' "{ id = 'KV-2', $slow }, { id = 'KV-3', $slow }"
+on_kv 1 '^  KV-1: ' cause
+catalogue '' "{ id = 'KV-2', title = 'Endless', symptoms = { 'assertion: *' }, cause = function() while true do end end }"
+on_kv 1 'the catalogue failed: .*endless loop' cause
+
+test_case "a cause tells two failures apart"
 # Two failures with one signature, of which one has the cause.
 catalogue 'since = { "1.2.0" }, fixed = { "1.4.3", "1.5.1" }'
 match='KV-1: A .*b.* crash (fixed in 1.4.3, 1.5.1)'

@@ -9,14 +9,14 @@ local is_interrupted = false
 ---@return table<integer, any> images by member
 local function images_of(c)
   local images = {}
-  for _, m in ipairs(c:members()) do images[m.id] = m:image() end
+  for _, m in ipairs(c:members { removed = true }) do images[m.id] = m:image() end
   return images
 end
 
 ---@param c faultline.cluster
 ---@param images table<integer, any>
 local function roll_back(c, images)
-  for _, m in ipairs(c:members()) do
+  for _, m in ipairs(c:members { removed = true }) do
     if m.alive then m:power_off() end
   end
   c:heal()
