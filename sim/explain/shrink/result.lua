@@ -32,16 +32,15 @@ end
 ---succeed. A fixed build must hold without.
 ---@type fun(plan: shrink.plan): shrink.plan
 local function with_intents(plan)
-  local is_needed, has_acted, has_client = {}, false, false
+  local is_needed, has_acted = {}, false
   for _, step in ipairs(plan.steps) do
     if has_acted and (plans.is_wait(step) or step.method == "await_converged") then is_needed.expired_wait = true end
     if step.point or (step.method == "inject" and OF_MESSAGES[step.args[1]]) then is_needed.idle_trigger = true end
     if step.is_fault then is_needed.idle_fault = true end
     if step.method == "start" then is_needed.refused_start = true end
-    has_client = has_client or step.method == "client" or step.method == "load"
+    if step.method == "client" or step.method == "load" then is_needed.failed_requests = true end
     has_acted = has_acted or not plans.is_wait(step)
   end
-  is_needed.failed_requests = has_client and is_needed.idle_fault
 
   local names = { table.unpack((plans.field(plan.options, "intends") or plans.list()).items) }
   for _, name in ipairs(names) do is_needed[name] = nil end
