@@ -37,8 +37,10 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     serves 3 'not judged' register eternal 'the program is cut off' "$small"
     has 'the key outlived the program'
 
+    within=100 # The check must wait for the key of a killed program to expire.
     serves 1 'no recovery' register deaf 'the program is cut off' "'90', cluster = { members = 1 }"
     has 'outage = 18[0-9] s'
+    within=20
     for role in register watch work; do
         serves 0 held $role sound the
     done
