@@ -78,7 +78,7 @@ BEGIN {
     allow("sim/world/trace", "core/ sim/base/ sim/world/options.h")
     allow("sim/world", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/world/disk/* sim/world/guest/ sim/world/trace/ sim/world/ending/rules/ " \
         "sim/check/client/final_reads.h sim/check/client/lease_host.h sim/check/client/other_clients.h sim/check/liveness/electability.h sim/check/raft/preconditions.h sim/check/workloads/operations.h sim/world/target/hooks.h sim/world/target/target.h")
-    allow("sim/world/ending/rules", "core/ sim/base/ sim/check/check.h sim/check/quorums.h sim/check/workloads/writes.h sim/world/options.h")
+    allow("sim/world/ending/rules", "core/ sim/base/ sim/check/check.h sim/check/id_sets.h sim/check/quorums.h sim/check/workloads/writes.h sim/world/options.h")
     allow("sim/world/target", "core/ sim/check/models/ sim/base/ sim/check/selection.h sim/world/guest/ sim/world/")
     allow("sim/servers/server", "core/ sim/base/ sim/check/* sim/check/finding/ sim/check/models/ sim/servers/deployment/* sim/world/disk/* sim/servers/image/* sim/servers/linux/* sim/script/ sim/servers/symbols/* sim/world/target/ sim/world/trace/* sim/world/ " \
         "sim/check/client/other_clients.h sim/check/workloads/writes.h sim/servers/debug/debug.h sim/servers/deployment/kubernetes/kubernetes.h sim/servers/linux/native/native.h sim/servers/linux/process/refused.h")

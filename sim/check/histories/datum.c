@@ -2,8 +2,8 @@
 #include "sim/check/histories/datum.h"
 
 #include "sim/base/encoding.h"
-#include "sim/check/table.h"
 #include "sim/base/utf8.h"
+#include "sim/check/table.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/catalogue/fields.h"
 
-#include "sim/world/trace/record.h"
 #include "sim/world/options.h"
+#include "sim/world/trace/record.h"
 
 #include <inttypes.h>
 #include <stdio.h>

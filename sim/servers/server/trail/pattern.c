@@ -48,7 +48,7 @@ void server_pattern_init(struct server_pattern *pattern, struct base_bytes value
     memcpy(pattern->forms[0].bytes, value.data, value.size);
     pattern->forms[pattern->form_count++].size = value.size;
     for (size_t at = 0; at < value.size; at++) {
-        pattern->is_number &= isdigit(value.data[at]);
+        pattern->is_number &= isdigit(value.data[at]) != 0;
     }
 
     size_t bits = 8 * value.size;
