@@ -52,7 +52,7 @@ print("none")' >result
 is_new() {
     case $kind:$checker in
     new:durability | new:monotone | new:history | new:lease | new:completeness | new:election | new:vote) ;;
-    new:configuration) has 'member survived a forced restart\|acknowledged change lost' ;; # The stale disk has undone it.
+    new:configuration) has 'member survived a forced restart' ;; # The stale disk has undone that restart.
     new:expect) has 'the unrelated write survives' ;;
     *) fail "$file: a loss $1 its symptom gave: $kind $checker" ;;
     esac
@@ -78,7 +78,7 @@ while read -r file; do
     attempt $folder/case.lua --param plant_at="$moment"
     is_new before
     # These members fail again as they start, before the loss can show. variants.sh covers such a case.
-    case $file in 20271-* | 22340-* | compaction-before-start* | former-id*) continues=0 ;; esac
+    case $file in 20271-* | 22340-* | compaction-before-start*) continues=0 ;; esac
     if [ "$continues" != 0 ]; then
         attempt $folder/case.lua
         is_new after
