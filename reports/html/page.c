@@ -276,9 +276,8 @@ static json_t *drawn(const struct script_outcome *outcome)
 {
     json_t *all = json_array();
     for (uint32_t i = 0; i < outcome->drawn_count; i++) {
-        json_array_append_new(all,
-                              json_pack("[o,o]", report_json_take(report_text_clean(outcome->drawn[i].name)),
-                                        report_json_take(report_text_clean(outcome->drawn[i].value))));
+        json_array_append_new(all, json_pack("[o,o]", report_json_text(outcome->drawn[i].name),
+                                             report_json_text(outcome->drawn[i].value)));
     }
     return all;
 }
@@ -321,7 +320,7 @@ static json_t *story(const struct campaign_failure *failure)
         }
         json_array_append_new(all, json_pack("[I,I,s,o,b,b,b]", (json_int_t)event->time_ns,
                                              (json_int_t)event->number, event->member,
-                                             report_json_take(report_text_clean(event->text)),
+                                             report_json_text(event->text),
                                              campaign_row_kind_of(event) == CAMPAIGN_ROW_STATE,
                                              event->is_marked, event->is_restated));
     }
@@ -335,7 +334,7 @@ static json_t *parted(const struct report_parted *parted)
         return json_null();
     }
     const struct sim_trace_difference *difference = &parted->difference;
-    json_t *one = json_pack("{s:o}", "other", report_json_take(report_text_clean(parted->other)));
+    json_t *one = json_pack("{s:o}", "other", report_json_text(parted->other));
     if (!parted->has_parted) {
         return one;
     }
@@ -348,13 +347,13 @@ static json_t *parted(const struct report_parted *parted)
         if (difference->line[side][0] != '\0') {
             (void)snprintf(line, sizeof line, "%s %s", member, difference->line[side]);
         }
-        json_array_append_new(lines, report_json_take(report_text_clean(line)));
+        json_array_append_new(lines, report_json_text(line));
     }
     for (size_t i = 0; i < parted->row_count; i++) {
         char member[CAMPAIGN_NAME_MAX];
         campaign_names_machine(parted->rows[i].machine, member);
         json_array_append_new(rows, json_pack("[I,s,o]", (json_int_t)parted->rows[i].time_ns, member,
-                                              report_json_take(report_text_clean(parted->rows[i].text))));
+                                              report_json_text(parted->rows[i].text)));
     }
     uint64_t time_ns = difference->event[0].number > 0 ? difference->time_ns[0] : difference->time_ns[1];
     json_object_set_new(one, "time", json_integer((json_int_t)time_ns));
@@ -447,8 +446,8 @@ static json_t *about(const struct report_page *page)
     json_t *all = json_object();
     json_object_set_new(all, "schema", json_integer(SCHEMA));
     json_object_set_new(all, "faultline", json_string(report_version()));
-    json_object_set_new(all, "scenario", report_json_take(report_text_clean(run->scenario->name)));
-    json_object_set_new(all, "file", report_json_take(report_text_clean(run->scenario->file)));
+    json_object_set_new(all, "scenario", report_json_text(run->scenario->name));
+    json_object_set_new(all, "file", report_json_text(run->scenario->file));
     json_object_set_new(all, "line", json_integer(run->scenario->line));
     json_object_set_new(all, "system", system_of(run->outcome->account));
     json_object_set_new(all, "client_names", client_names(run->outcome->account));
