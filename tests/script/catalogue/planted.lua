@@ -3,7 +3,7 @@
 local planted = {}
 
 local PLANT_AT = param("plant_at", 0.0)
-local is_interrupted = false
+local is_interrupted, cluster = false, nil
 
 ---@param c faultline.cluster
 ---@return table<integer, any> images by member
@@ -48,12 +48,19 @@ function planted.interruptible(step)
   end
 end
 
+---A known bug may also make an expectation of its reproduction fail, which would end the script before the loss.
+function planted.expect(is_true, ...)
+  if not is_true and PLANT_AT == 0 then lose_a_write(cluster) end
+  return expect(is_true, ...)
+end
+
 ---@param name string
 ---@return fun(definition: table)
 function planted.scenario(name)
   return function(definition)
     local reproduce = definition.run
     function definition.run(c)
+      cluster = c
       if PLANT_AT == 0 then
         reproduce(c)
         return lose_a_write(c)

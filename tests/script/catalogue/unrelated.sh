@@ -71,7 +71,7 @@ while read -r file; do
     continues=$(grep -c 'could not fully check .* after a known finding: \(lease\|watch\|permission\|assertion\)' out || true)
     {
         echo 'local planted = require "planted"; local scenario, step = planted.scenario, planted.interruptible'
-        echo 'local sleep, expect, assert = step(sleep), step(expect), step(assert)'
+        echo 'local sleep, expect, assert = step(sleep), step(planted.expect), step(assert)'
         cat "$folder/$file"
     } >$folder/case.lua
     case $checker:$continues in lease:0 | watch:0 | permission:0) fail "$file: the run did not continue" ;; esac

@@ -202,7 +202,8 @@ function causes.former_id(run)
     local identities, wipe = run:select("identity", nil, member), last(run:select("wipe", nil, member))
     local former, taken = wipe and last(identities, wipe.time), wipe and evidence.first(identities, wipe.time)
     local has_former_id = former and taken and taken.member_id == former.member_id
-    if has_former_id and is_replaced(run, ("%x"):format(taken.member_id), started(run, member, taken.time)) then
+    local has_same_disk = has_former_id and not evidence.is_tampered(run, member, taken.time)
+    if has_same_disk and is_replaced(run, ("%x"):format(taken.member_id), started(run, member, taken.time)) then
       damages[#damages + 1] = { member = member, since = taken.time }
     end
   end
