@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# arm64.sh PROGRAM FOLDER: cross-compile an optimised program for arm64 in FOLDER. Under qemu, it must give
-# PROGRAM's results for the built-in core, an adapter, `check` and reports. Needs a Debian mirror.
+# arm64.sh PROGRAM FOLDER: cross-compile an optimised program for arm64 in FOLDER, beside scenarios/. Under qemu,
+# it must give PROGRAM's results for the built-in core, an adapter, `check` and reports. Needs a Debian mirror.
 set -eu
 source=$(realpath -e "$(dirname "$0")/../../..")
 folder=$(realpath -m "$2")
@@ -19,7 +19,7 @@ unpack_libraries() {
     "$@" update
     "$@" install --download-only --no-install-recommends libc6-dev liblua5.4-dev libmimalloc-dev \
         libsqlite3-dev libjansson-dev libedit-dev libzstd-dev zlib1g-dev libnghttp2-dev libprotobuf-c-dev libseccomp-dev \
-        libarchive-dev libyaml-dev libdw-dev libssl-dev
+        libarchive-dev libyaml-dev libdw-dev libssl-dev build-essential
     for package in cache/archives/*.deb; do
         dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C tree
     done
@@ -28,15 +28,18 @@ unpack_libraries() {
 }
 
 [ -d "$system" ] || unpack_libraries
+# Debian 12's cross gcc is too old for this project, and clang compiles for any target.
+target=aarch64-linux-gnu
 PKG_CONFIG_SYSROOT_DIR=$system PKG_CONFIG_LIBDIR=$libraries/pkgconfig:$system/usr/share/pkgconfig \
-    cmake -G Ninja -S "$source" -B "$folder/build" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING=OFF -DFAULTLINE_SLIM_LTO=ON \
+    cmake -G Ninja -S "$source" -B "$folder" -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING=OFF -DFAULTLINE_UNITY_BUILD=ON \
     -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_SYSROOT="$system" \
-    -DCMAKE_C_COMPILER=aarch64-linux-gnu-gcc -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ \
+    -DCMAKE_C_COMPILER=clang-22 -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_LINKER_TYPE=LLD \
+    -DCMAKE_C_COMPILER_TARGET=$target -DCMAKE_CXX_COMPILER_TARGET=$target \
     -DCMAKE_FIND_ROOT_PATH_MODE_PROGRAM=NEVER -DCMAKE_CROSSCOMPILING_EMULATOR="qemu-aarch64;-L;$system"
-cmake --build "$folder/build" --target faultline -j "$(nproc)"
+cmake --build "$folder" --target faultline -j "$(nproc)"
 
 mkdir native arm64
-printf '#!/bin/sh\nexec qemu-aarch64 -L "%s" "%s" "$@"\n' "$system" "$folder/build/faultline" >arm64/faultline
+printf '#!/bin/sh\nexec qemu-aarch64 -L "%s" "%s" "$@"\n' "$system" "$folder/faultline" >arm64/faultline
 chmod +x arm64/faultline
 ln -s "$faultline" native/faultline
 
@@ -60,14 +63,15 @@ has 'digest [0-9a-f]' arm64/printed
 test_case "a report of the other architecture's results"
 (cd native && ./faultline report ../arm64/runs.db -o report.xml)
 (cd arm64 && ./faultline report ../native/runs.db -o report.xml)
-cmp native/report.xml arm64/report.xml || fail "the reports differ"
+sed -Ei 's/(GNU|Clang) [0-9]+\.[0-9.]+/COMPILER/g; s/ -flto//g' native/report.xml arm64/report.xml
+cmp native/report.xml arm64/report.xml || fail "the reports differ in more than the compiler and its options"
 
 test_case "an adapter"
 adapter=$source/scenarios/cores/tutorial/snapshots.c
 mkdir -p include/faultline
 cp "$source/sim/world/guest/core.h" include/faultline
 gcc -O2 -shared -fPIC -Iinclude "$adapter" -o native/core.so
-aarch64-linux-gnu-gcc -O2 -shared -fPIC -Iinclude "$adapter" -o arm64/core.so
+clang-22 --target=$target --sysroot="$system" -fuse-ld=lld -O2 -shared -fPIC -Iinclude "$adapter" -o arm64/core.so
 on_both 0 run "$source/scenarios/cores/raft.lua" --core ./core.so --seeds 1 -v
 
 test_case "a history with a stale read"
