@@ -5,7 +5,8 @@
 #
 # The program finds its libraries by a relative RPATH. It must not start through a bundled loader, because it finds
 # its scenarios and its identity through /proc/self/exe. So glibc is the host's. The C++ runtime is too, since an
-# adapter that was compiled on the host may need a newer one than ours.
+# adapter that was compiled on the host may need a newer one than ours. But conda-forge's libraries need its own
+# C++ runtime, which is newer than most hosts'.
 set -eu
 [ $# = 2 ] || { echo "usage: sh scenarios/archive.sh BUILD-FOLDER FILE.tar.gz" >&2; exit 2; }
 work=$(mktemp -d)
@@ -56,7 +57,10 @@ mkdir -p "$libraries" "$licences"
 ldd "$tree/bin/faultline" >"$work/needed"
 while read -r name arrow path _; do
     [ "$arrow" = '=>' ] || continue
-    case ${name%%.so*} in libc | libm | libdl | librt | libpthread | libstdc++ | libgcc_s | *ld-linux*) continue ;; esac
+    case ${name%%.so*} in
+    libc | libm | libdl | librt | libpthread | *ld-linux*) continue ;;
+    libstdc++ | libgcc_s) conda_record "$(realpath "$path")" >/dev/null || continue ;;
+    esac
     cp -L "$path" "$libraries/$name"
     add_licence "$path"
 done <"$work/needed"

@@ -32,7 +32,6 @@ glibc=$work/moved/x86_64-conda-linux-gnu/sysroot/lib64
 command_gives 0 'version 2\.34' "$glibc/ld-linux-x86-64.so.2" --version
 moved/bin/patchelf --set-interpreter "$glibc/ld-linux-x86-64.so.2" faultline/bin/faultline
 cp -L "$glibc"/lib[cm].so.6 "$glibc/libdl.so.2" "$glibc/librt.so.1" "$glibc/libpthread.so.0" faultline/lib/faultline/
-cp -L moved/lib/libgcc_s.so.1 moved/lib/libstdc++.so.6 faultline/lib/faultline/ # The host's may need its own glibc.
 command_gives 0 '^4 passed, 0 failed' sh "$root/tests/determinism.sh" "$faultline" faultline/bin/faultline -- \
     "$root/scenarios/failures" "$root/scenarios/swarm/everything.lua" --seeds 1
 finish
