@@ -81,6 +81,16 @@ static bool is_in_procedure(const struct sim_machine *machine)
     return !view.ready;
 }
 
+/* A process may outlive its fault, finish the procedure and acknowledge writes, which a second restore would lose. */
+void steps_notice_finished_procedures(struct sim_steps *steps)
+{
+    for (struct sim_machine *machine = NULL; (machine = steps_next_machine(steps, machine));) {
+        if (steps_of(machine)->must_repeat && machine->is_alive) {
+            steps_of(machine)->must_repeat = is_in_procedure(machine);
+        }
+    }
+}
+
 void steps_restart(struct sim_machine *machine)
 {
     struct sim_world *world = machine->world;

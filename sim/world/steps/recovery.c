@@ -166,6 +166,7 @@ bool sim_steps_advance(struct sim_world *world)
     }
     complete_fault(steps);
     notice_exits(steps);
+    steps_notice_finished_procedures(steps);
     if (world->now_ns >= steps->faulty_until_ns || steps->phase == STEPS_DOWN) {
         steps_end_disk_fault(steps);
     }

@@ -123,6 +123,7 @@ void steps_inject(struct sim_machine *machine, struct sim_disk *disk, const stru
 /* Does the rest, between two events. */
 void steps_complete_fault(struct sim_steps *steps);
 void steps_end_disk_fault(struct sim_steps *steps);
+void steps_notice_finished_procedures(struct sim_steps *steps);
 void steps_restart(struct sim_machine *machine);
 
 /* recovery.c */

@@ -17,6 +17,8 @@ gives 0 ' \([1-9][0-9]*\) of \1 steps of recoveries survived' run "$procedures" 
 for name in 'single member' 'is forced'; do
     gives 0 '1 held' run "$procedures" --filter "$name" --exhaust disk_error,power_off,twice
 done
+# A member can finish its restore and serve a write while it shuts down. The trial must not restore it again.
+gives 0 '1 held' run "$procedures" --filter 'backup is restored' --exhaust stop
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     gives 0 '12 held, 0 did not' run "$procedures" --exhaust all,twice
 fi
