@@ -205,22 +205,31 @@ void check_pre_vote_granted(struct check *check, uint64_t now, const struct chec
     }
 }
 
+/* Returns the member's slot, or else that of the oldest grant, which may be an unused one. */
+static uint32_t slot_of_backer(const struct check_backing *backing, raft_id id)
+{
+    uint32_t oldest = 0;
+    for (uint32_t slot = 0; slot < RAFT_MEMBERS_MAX; slot++) {
+        if (backing->by[slot] == id) {
+            return slot;
+        }
+        if (backing->terms[slot] < backing->terms[oldest]) {
+            oldest = slot;
+        }
+    }
+    return oldest;
+}
+
 void check_backing_heard(struct check_member *member, const struct raft_message *message)
 {
     struct check_backing *backing = &member->backing;
     if (message->type == RAFT_MSG_TIMEOUT_NOW) {
         backing->handed = message->term + 1;
-    } else if (message->type == RAFT_MSG_PRE_VOTE_RESP && !message->reject && message->term >= backing->term) {
-        if (backing->term < message->term) {
-            backing->term = message->term;
-            backing->count = 0;
-        }
-        uint32_t slot = 0;
-        while (slot < backing->count && backing->by[slot] != message->from) {
-            slot++;
-        }
-        if (slot == backing->count && slot < RAFT_MEMBERS_MAX) {
-            backing->by[backing->count++] = message->from;
+    } else if (message->type == RAFT_MSG_PRE_VOTE_RESP && !message->reject) {
+        uint32_t slot = slot_of_backer(backing, message->from);
+        if (backing->by[slot] != message->from || backing->terms[slot] < message->term) {
+            backing->by[slot] = message->from;
+            backing->terms[slot] = message->term;
         }
     }
 }
@@ -232,8 +241,8 @@ static struct check_poll poll_backing(const struct check_electorate *half, const
     for (uint32_t slot = 0; slot < half->count; slot++) {
         raft_id id = half->voters[slot]->id;
         bool is_there = id == member->identity->id;
-        for (uint32_t by = 0; by < backing->count && backing->term == member->term && !is_there; by++) {
-            is_there = backing->by[by] == id;
+        for (uint32_t by = 0; by < RAFT_MEMBERS_MAX && !is_there; by++) {
+            is_there = backing->by[by] == id && backing->terms[by] >= member->term;
         }
         check_poll_add(&poll, id, is_there);
     }

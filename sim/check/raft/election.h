@@ -35,12 +35,12 @@ struct check_weak {
     uint32_t next;
 };
 
-/* Who has told a member that it could win `term`. */
+/* Who has told a member that it could win, and the highest term that each has granted. A restart can take the member
+ * back to an earlier term, in which Raft also counts the late grants for a higher one. */
 struct check_backing {
     bool is_needed; /* It asks before it stands for election (pre_vote). */
-    raft_term term;
-    uint32_t count;
     raft_id by[RAFT_MEMBERS_MAX];
+    raft_term terms[RAFT_MEMBERS_MAX];
     raft_term handed; /* A leader asked it to lead this one: it need not ask. */
 };
 

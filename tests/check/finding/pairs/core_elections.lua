@@ -82,6 +82,12 @@ trips("campaign without pre-votes", function()
   core.begin()
   if not unless "the member does not use PreVote" then check.asks_first(1) end
   if unless "a leader told it to" then core.deliver(2, 1, "timeout_now") end
+  if even_if "a stranger has granted a later term" then core.deliver(9, 1, "pre_vote_resp", { term = 4 }) end
+  if unless "m2 has granted a later term, before a restart" then core.deliver(2, 1, "pre_vote_resp", { term = 4 }) end
+  if unless "m2 has granted one, after a stranger's grant of a later term" then
+    core.deliver(9, 1, "pre_vote_resp", { term = 4 })
+    core.deliver(2, 1, "pre_vote_resp", { term = 3 })
+  end
   if unless "m2 has granted one" then
     core.deliver(2, 1, "pre_vote_resp",
       { term = even_if("that was for an older term", 3, 2), reject = even_if "that was a refusal" })
