@@ -37,6 +37,9 @@ local function draw_episode()
     local episode = episodes[name]
     if not episode then return true end
 
+    local _, spare = members_for_quorums(3)
+    if episode.assumes_majorities and (spare == 0 or not offers("change")) then return false end
+
     local is_large_enough = (given_size or members_for_quorums(episode.sizes[1])) >= episode.sizes[1]
     return is_large_enough and (not episode.needs or offers(episode.needs))
   end
@@ -45,7 +48,7 @@ local function draw_episode()
   if are_paths_named then drawn = "paths" end
   if not suits(drawn) or declare_param("may_shrink", {}) == "true" then drawn = "none" end
   if given and not suits(given) then
-    error(("--param episode: %s does not suit this core, or a cluster of this size"):format(given), 0)
+    error(("--param episode: %s does not suit this core, its quorums or its size"):format(given), 0)
   end
   return episodes[param("episode", drawn)]
 end

@@ -7,6 +7,7 @@ local passage = require "paths.passage"
 
 ---@class swarm.walk_episode
 ---@field needs? string a capability
+---@field assumes_majorities? boolean it changes the membership, and expects three members to spare one
 ---@field sizes integer[] the numbers of members to draw from, the fewest first
 ---@field cluster? table the options that most of its seeds have
 ---@field quota? integer of the store
@@ -195,7 +196,7 @@ episodes.missed_changes = {
 -- Every kind of state that the built-in core has goes through two paths.
 episodes.paths = {
   needs = "model", sizes = { 1, 3, 3, 4, 4, 5 }, cluster = { snapshot_entries = 10, catchup_entries = 1 },
-  quota = 256*KiB,
+  quota = 256*KiB, assumes_majorities = true,
   run = function(on)
     local state = passage.make(on.swarm, { owns_cluster = true })
     passage.run(state, "any,any", true)

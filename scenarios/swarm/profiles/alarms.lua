@@ -152,7 +152,7 @@ function all.quota_alarm.run(c, world)
 end
 
 all.corruption_alarm = {
-  members = { 3, 5 }, needs = "model",
+  members = { 3, 5 }, needs = "model", changes = true,
   tolerance = "lossy", -- One member lacks the writes between two backups.
   -- The members must detect the deliberate divergence before a checker reports it.
   checks = { store = false, history = false, durability = false, watch = false, progress = false },

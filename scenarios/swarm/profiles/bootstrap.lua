@@ -150,7 +150,7 @@ local function oversubscribe(c, world)
 end
 
 all.bootstrap = {
-  members = { 3, 5 }, needs = "model",
+  members = { 3, 5 }, needs = "model", changes = true,
   -- Prefer asynchronous storage: otherwise a member sends nothing while its disk is stalled.
   shape = function(world)
     world.cluster.start, world.cluster.learners, world.cluster.backoff = "none", 0, 1

@@ -194,7 +194,7 @@ local function crash_recovered(c, members)
   eventually(function() return cli:get("rescued") == "x" end, { within = 60*s, every = 100*ms })
 end
 
-all.disaster_recovery = { members = { 1, 5 }, needs = "model" }
+all.disaster_recovery = { members = { 1, 5 }, needs = "model", changes = true }
 
 -- The writes after the backup, or after the survivor's commit index, are lost.
 function all.disaster_recovery.run(c, world)

@@ -167,7 +167,7 @@ local function idle_watch(c, world)
 end
 
 all.maintenance = {
-  members = { 2, 5 }, needs = "model",
+  members = { 2, 5 }, needs = "model", changes = true,
   suits = function(world) return world.cluster.election <= 1*s end,
   shape = function(world) world.cluster.learners, world.cluster.backoff = 0, 1 end,
 }

@@ -12,6 +12,7 @@ local profiles = {}
 ---@class swarm.profile
 ---@field members integer[] smallest and largest cluster size
 ---@field needs? string a capability
+---@field changes? boolean it changes the membership, which declared quorums may make unsafe
 ---@field suits? fun(world: swarm.config): boolean whether the configuration meets its preconditions
 ---@field shape? fun(world: swarm.config) adjusts the configuration
 ---@field run fun(c: faultline.cluster, world: swarm.config)
@@ -90,6 +91,7 @@ function profiles.choose(world)
   local profile = all[world.profile]
   if profile and not offers("etcd") then profile = all.sequences end -- The others assert etcd's behaviour.
   if not profile or profile.needs and not offers(profile.needs) then return {} end
+  if profile.changes and not offers("change") then return {} end
   if profile.suits and not profile.suits(world) then return {} end
 
   local least, most = table.unpack(profile.members)

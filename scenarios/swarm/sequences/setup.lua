@@ -55,7 +55,8 @@ end
 ---@return boolean
 function setup.may_change(swarm, what)
   local left = swarm.c:spare(swarm.world.cluster.members) - swarm.moves
-  return offers(what) and swarm.operators == 0 and swarm.commands == 0 and left > 0 and #swarm.doomed == 0
+  local is_offered = offers("change") and offers(what) -- Declared quorums may make any change unsafe.
+  return is_offered and swarm.operators == 0 and swarm.commands == 0 and left > 0 and #swarm.doomed == 0
 end
 
 -- Run an operator request in the background. It is counted because its retries can outlast the sequence.

@@ -22,6 +22,14 @@ done
 gives 0 ' 0 did not' run "$root/scenarios/failures" --seeds 1 --quorums 'elect=all; commit=1' -v
 has 'assumes majorities'
 
+test_case "the fuzzers make no change of membership that the quorums cannot survive"
+for profile in bootstrap corruption_alarm disaster_recovery maintenance; do
+    capture "$PWD/out" "$faultline" run "$root/scenarios/swarm/everything.lua" --quorums 'elect=4; commit=2' \
+        --param members=5 --param profile=$profile --seeds 1
+    has "profile=$profile was skipped in every run"
+done
+gives 2 'paths does not suit' run "$root/scenarios/swarm/walk.lua" --quorums 'elect=4; commit=2' --param episode=paths
+
 test_case "shipped scenarios ask whether a member is spare"
 gives 0 '1 held' fuzz --quorums 'elect=4; commit=2' --filter walk --seeds 26..26
 for quorums in 'elect=4; commit=2' 'elect=all; commit=1'; do
