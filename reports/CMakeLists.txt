@@ -61,6 +61,7 @@ elseif(CMAKE_INTERPROCEDURAL_OPTIMIZATION_${build_type})
     list(APPEND build_options -flto)
 endif()
 string(REGEX REPLACE "[; ]+" " " build_options "${build_options}")
+string(STRIP "${build_options}" build_options)
 string(REGEX REPLACE "[\"\\\\]" "" build_options "${build_options}")
 target_compile_definitions(faultline_reports PRIVATE
     FAULTLINE_VERSION="${PROJECT_VERSION}"

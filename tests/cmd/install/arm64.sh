@@ -63,7 +63,7 @@ has 'digest [0-9a-f]' arm64/printed
 test_case "a report of the other architecture's results"
 (cd native && ./faultline report ../arm64/runs.db -o report.xml)
 (cd arm64 && ./faultline report ../native/runs.db -o report.xml)
-sed -Ei 's/(GNU|Clang) [0-9]+\.[0-9.]+/COMPILER/g; s/ +-flto//g' native/report.xml arm64/report.xml
+sed -Ei 's/(GNU|Clang) [0-9]+\.[0-9.]+/COMPILER/g; s/ -flto//g' native/report.xml arm64/report.xml
 cmp native/report.xml arm64/report.xml || fail "the reports differ in more than the compiler and its options"
 
 test_case "an adapter"
