@@ -11,6 +11,7 @@
 #include "sim/campaign/print.h"
 #include "sim/campaign/text_stream.h"
 
+#include <assert.h>
 #include <dirent.h>
 #include <jansson.h>
 #include <stdlib.h>
@@ -124,6 +125,7 @@ static bool put_results(const char *folder, const char *to, bool (*is_ours)(cons
 {
     char **names = NULL;
     size_t count = 0;
+    assert(folder);
     DIR *list = opendir(folder);
     for (const struct dirent *entry = list ? readdir(list) : NULL; entry; entry = readdir(list)) {
         if (is_ours(entry->d_name)) {

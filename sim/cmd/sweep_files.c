@@ -9,6 +9,7 @@
 #include "sim/cmd/packaged_files.h"
 #include "sim/servers/server/host/file_hash.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -157,6 +158,7 @@ static void take_entry(struct cmd_sweep_files *files, const struct sim_used_file
 static void hash(struct cmd_sweep_files *files, struct file *file)
 {
     char sha256[SERVER_SHA256_TEXT];
+    assert(file->path);
     file->needs_hash = false;
     if (!server_hash_file(file->path, sha256)) {
         return;

@@ -3,6 +3,7 @@
 #include "sim/check/client/leases.h"
 #include "sim/check/client/operands.h"
 
+#include <assert.h>
 #include <inttypes.h>
 
 /* etcd raises a TTL to one and a half election timeouts, which a flag can set to at most 50 s. */
@@ -103,6 +104,7 @@ static void check_list(const struct reply *reply)
             report(reply, rule, id, "it is listed, but the member had applied its revocation");
         }
     }
+    assert(clients->leases.at || clients->leases.count == 0);
     for (uint32_t slot = 0; slot < clients->leases.count; slot++) {
         const struct seen_lease *lease = &clients->leases.at[slot];
         if (check_table_find(&listed, (uint64_t)lease->id) == CHECK_TABLE_NONE &&

@@ -16,6 +16,7 @@ static bool has_same_voters(const struct raft_conf_state *a, const struct raft_c
 
 static bool holds(const struct check_member *member, const struct check_epoch *epoch)
 {
+    assert(epoch);
     struct check_tip entry = {epoch->index, epoch->term};
     return member->is_log_known && epoch->term != 0 &&
            check_lineage_holds(&member->cluster->lineage, member->log, entry) == CHECK_HOLDS_YES;

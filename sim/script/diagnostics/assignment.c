@@ -48,7 +48,7 @@ static size_t assigned_at(const struct script_place *place, struct base_bytes ou
 
 bool script_reads_assigned(struct base_bytes expression, const struct script_place *place)
 {
-    struct base_bytes assigned[ASSIGNED_MAX];
+    struct base_bytes assigned[ASSIGNED_MAX] = {0};
     size_t count = assigned_at(place, assigned);
     struct script_scanner scanner;
     script_scanner_init(&scanner, expression);

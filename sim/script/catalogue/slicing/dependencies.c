@@ -369,6 +369,7 @@ static struct script_expression read_declarations(struct reader *reader, const s
 static void read_definition(struct reader *reader, const struct script_node *statement)
 {
     struct target target = target_of(reader, statement->first);
+    assert(target.variable); /* The name of a function begins with a variable. */
     if (!script_node_is_assigned(statement->first)) {
         (void)declare(reader, target.variable);
     }

@@ -339,6 +339,7 @@ static void pair(const struct pairing *pairing, struct check_shown_message *out)
     out->stated_index = answer->match;
 
     bool is_confirmed = choose_candidates(pairing, out);
+    assert(pairing->form || !is_confirmed);
     struct open_request *only = summarise(pairing, out);
     struct open_request *wildcard = NULL;
     if (!pairing->is_of_election) {

@@ -5,6 +5,7 @@
 
 #include "sim/servers/linux/net/subnets.h"
 
+#include <assert.h>
 #include <net/if.h>
 
 #include <linux/if.h>
@@ -137,6 +138,7 @@ static void describe_address(const struct request *request, int index, struct li
     if (is_v4) {
         append_ip(&message, IFA_LOCAL, ip);
         if (index != LINUX_LO) {
+            assert(prefix <= 32);
             append_ip(&message, IFA_BROADCAST,
                       linux_ipv4((uint32_t)ip.low | (uint32_t)((uint64_t)UINT32_MAX >> prefix)));
         }
