@@ -3,8 +3,8 @@
 #include "sim/check/evidence.h"
 
 #include "sim/base/environment.h"
-#include "sim/check/state.h"
 #include "sim/base/utf8.h"
+#include "sim/check/state.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -8,8 +8,8 @@
 #include "sim/campaign/text_stream.h"
 #include "sim/cmd/cluster_files.h"
 #include "sim/cmd/file_kind.h"
-#include "sim/servers/etcd/config/config.h"
 #include "sim/script/cluster/evidence.h"
+#include "sim/servers/etcd/config/config.h"
 #include "sim/servers/server/server.h"
 
 #include <jansson.h>

@@ -7,9 +7,9 @@
 
 #include "core/base/hash.h"
 #include "sim/base/environment.h"
+#include "sim/base/utf8.h"
 #include "sim/check/evidence.h"
 #include "sim/check/limits.h"
-#include "sim/base/utf8.h"
 #include "sim/script/catalogue/catalogue.h"
 #include "sim/script/condition.h"
 #include "sim/script/inventory/tried.h"

@@ -3,9 +3,9 @@
 
 #include "sim/base/environment.h"
 #include "sim/base/text.h"
+#include "sim/world/inside.h"
 #include "sim/world/trace/details.h"
 #include "sim/world/trace/facts.h"
-#include "sim/world/inside.h"
 
 enum { PATH_BYTES = 320 };
 

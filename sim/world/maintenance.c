@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/maintenance.h"
 
-#include "sim/world/trace/details.h"
 #include "sim/world/client/lease_reader.h"
 #include "sim/world/inside.h"
+#include "sim/world/trace/details.h"
 
 static void record(const struct sim_machine *machine, struct sim_event event)
 {

@@ -2,8 +2,8 @@
 #include "sim/world/option_support.h"
 
 #include "core/base/hash.h"
-#include "sim/world/target/hooks.h"
 #include "sim/world/inside.h"
+#include "sim/world/target/hooks.h"
 
 #include <assert.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/quorums.h"
 
-#include "sim/world/target/hooks.h"
 #include "sim/world/inside.h"
+#include "sim/world/target/hooks.h"
 
 const struct check_quorums *sim_quorums(const struct sim_world *world)
 {

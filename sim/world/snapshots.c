@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/snapshots.h"
 
-#include "sim/world/target/hooks.h"
 #include "sim/world/inside.h"
+#include "sim/world/target/hooks.h"
 
 bool sim_has_taken_snapshot(struct sim_world *world)
 {

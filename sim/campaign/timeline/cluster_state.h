@@ -3,8 +3,8 @@
 #ifndef SIM_CAMPAIGN_TIMELINE_CLUSTER_STATE_H
 #define SIM_CAMPAIGN_TIMELINE_CLUSTER_STATE_H
 
-#include "sim/world/trace/record.h"
 #include "sim/world/options.h"
+#include "sim/world/trace/record.h"
 
 enum { CAMPAIGN_CUTS_MAX = 256, CAMPAIGN_STANDING_TEXT = 320 };
 

@@ -1,8 +1,8 @@
 /* Violation messages of the client-side checkers. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/private_values.h"
-#include "sim/check/client/state.h"
 #include "sim/base/utf8.h"
+#include "sim/check/client/state.h"
 
 #include <inttypes.h>
 #include <stdarg.h>

@@ -1,8 +1,8 @@
 /* Copies of long values, so that a message can show where two of them differ. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/private_values.h"
-#include "sim/check/client/state.h"
 #include "sim/base/utf8.h"
+#include "sim/check/client/state.h"
 
 #include <stdlib.h>
 

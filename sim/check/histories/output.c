@@ -3,8 +3,8 @@
 
 #include "core/base/bytes.h"
 #include "sim/base/file_guard.h"
-#include "sim/check/markup.h"
 #include "sim/base/utf8.h"
+#include "sim/check/markup.h"
 
 #include <inttypes.h>
 #include <string.h>

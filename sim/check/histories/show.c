@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/show.h"
 
+#include "sim/base/utf8.h"
 #include "sim/check/histories/event.h"
 #include "sim/check/histories/output.h"
 #include "sim/check/histories/value.h"
-#include "sim/base/utf8.h"
 
 #include <inttypes.h>
 #include <stdio.h>

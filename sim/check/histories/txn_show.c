@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/txn_show.h"
 
-#include "sim/check/histories/output.h"
 #include "sim/base/utf8.h"
+#include "sim/check/histories/output.h"
 
 #include <inttypes.h>
 #include <string.h>

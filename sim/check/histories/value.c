@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/check/histories/value.h"
 
-#include "sim/check/table.h"
 #include "sim/base/utf8.h"
+#include "sim/check/table.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,9 +4,9 @@
 #include "sim/script/arguments.h"
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
-#include "sim/world/target/hooks.h"
 #include "sim/world/faults/turns.h"
 #include "sim/world/native.h"
+#include "sim/world/target/hooks.h"
 
 static const char call[] = "c:turn";
 

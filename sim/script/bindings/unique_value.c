@@ -2,8 +2,8 @@
 #include "sim/script/bindings/unique_value.h"
 
 #include "sim/script/run/run.h"
-#include "sim/world/target/target.h"
 #include "sim/world/client/values.h"
+#include "sim/world/target/target.h"
 
 static int push_value(lua_State *lua, enum sim_value_range range)
 {

@@ -3,8 +3,8 @@
 #ifndef SIM_SCRIPT_CATALOGUE_OBSERVATIONS_H
 #define SIM_SCRIPT_CATALOGUE_OBSERVATIONS_H
 
-#include "sim/world/trace/record.h"
 #include "sim/world/programs/log_fields.h"
+#include "sim/world/trace/record.h"
 
 #include <lua.h>
 

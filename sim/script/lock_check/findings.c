@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/script/lock_check/findings.h"
 
+#include "sim/base/utf8.h"
 #include "sim/check/finding/others.h"
 #include "sim/check/signature.h"
-#include "sim/base/utf8.h"
 #include "sim/script/bindings/application.h"
 #include "sim/script/lock_check/lock_check.h"
 

@@ -6,8 +6,8 @@
 #include "sim/script/bindings/cluster.h"
 #include "sim/script/needs.h"
 #include "sim/script/scenario.h"
-#include "sim/world/target/target.h"
 #include "sim/world/snapshots.h"
+#include "sim/world/target/target.h"
 
 #include <string.h>
 

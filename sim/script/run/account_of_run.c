@@ -5,8 +5,8 @@
 #include "sim/base/memory.h"
 #include "sim/check/finding/finding.h"
 #include "sim/script/lines/log.h"
-#include "sim/world/target/target.h"
 #include "sim/world/programs/application.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>

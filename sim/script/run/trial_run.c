@@ -15,10 +15,10 @@
 #include "sim/script/run/tasks.h"
 #include "sim/script/tape/events.h"
 #include "sim/script/tape/tape.h"
-#include "sim/world/target/target.h"
 #include "sim/world/ending/evidence/intent.h"
 #include "sim/world/programs/processes.h"
 #include "sim/world/steps/steps.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <stdio.h>

@@ -2,11 +2,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/etcd/session.h"
 
-#include "sim/world/disk/chosen_files.h"
 #include "sim/servers/etcd/protobuf.h"
 #include "sim/servers/server/members/members.h"
 #include "sim/servers/server/tls/certificates.h"
 #include "sim/servers/server/tls/entropy.h"
+#include "sim/world/disk/chosen_files.h"
 #include "sim/world/ending/give_up.h"
 
 #include <inttypes.h>

@@ -4,10 +4,10 @@
 #include "core/client/modes.h"
 #include "sim/check/client/final_reads.h"
 #include "sim/check/workloads/operations.h"
-#include "sim/world/target/hooks.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/faults/hindrance.h"
 #include "sim/world/inside.h"
+#include "sim/world/target/hooks.h"
 
 #define ROUND_NS UINT64_C(1000000000)
 #define LIMIT_NS (240 * ROUND_NS)

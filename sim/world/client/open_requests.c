@@ -4,10 +4,10 @@
 #include "core/client/waits.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/world/trace/call_text.h"
 #include "sim/world/client/lease_reader.h"
 #include "sim/world/client/operation.h"
 #include "sim/world/inside.h"
+#include "sim/world/trace/call_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>

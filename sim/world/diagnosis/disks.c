@@ -2,8 +2,8 @@
  * wait *blocks* it only while it sends no Raft message. A server whose messages are not seen counts as silent. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
-#include "sim/world/disk/disk.h"
 #include "sim/world/diagnosis/journal.h"
+#include "sim/world/disk/disk.h"
 #include "sim/world/inside.h"
 
 enum { KEPT_WAIT_NS = 20000000, MILLISECOND_NS = 1000000 };

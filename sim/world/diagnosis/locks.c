@@ -2,8 +2,8 @@
  * A client's key stands from its request until it is deleted or its lease ends. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
-#include "sim/world/trace/call_text.h"
 #include "sim/world/diagnosis/journal.h"
+#include "sim/world/trace/call_text.h"
 
 #include <assert.h>
 

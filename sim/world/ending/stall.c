@@ -3,7 +3,6 @@
 
 #include "sim/base/text.h"
 #include "sim/check/finding/finding.h"
-#include "sim/world/target/hooks.h"
 #include "sim/world/ending/each_member.h"
 #include "sim/world/ending/evidence/configurations.h"
 #include "sim/world/ending/evidence/served.h"
@@ -12,6 +11,7 @@
 #include "sim/world/ending/rules/stall.h"
 #include "sim/world/inside.h"
 #include "sim/world/steps/steps.h"
+#include "sim/world/target/hooks.h"
 
 #include <inttypes.h>
 #include <stdio.h>

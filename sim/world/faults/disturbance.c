@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/disturbance.h"
 
-#include "sim/world/target/hooks.h"
 #include "sim/world/faults/hindrance.h"
 #include "sim/world/inside.h"
 #include "sim/world/quorums.h"
+#include "sim/world/target/hooks.h"
 
 #include <stdio.h>
 

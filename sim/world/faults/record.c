@@ -2,7 +2,6 @@
 #include "sim/world/faults/record.h"
 
 #include "sim/base/memory.h"
-#include "sim/world/trace/listener.h"
 #include "sim/world/faults/counts.h"
 #include "sim/world/faults/degrees.h"
 #include "sim/world/faults/patterns.h"
@@ -10,6 +9,7 @@
 #include "sim/world/inside.h"
 #include "sim/world/native.h"
 #include "sim/world/quorums.h"
+#include "sim/world/trace/listener.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -4,12 +4,12 @@
 #ifndef SIM_WORLD_FAULTS_RECORD_H
 #define SIM_WORLD_FAULTS_RECORD_H
 
-#include "sim/world/trace/record.h"
 #include "sim/world/faults/amounts.h"
 #include "sim/world/faults/hindrance_list.h"
 #include "sim/world/faults/link_owners.h"
 #include "sim/world/faults/spans.h"
 #include "sim/world/options.h"
+#include "sim/world/trace/record.h"
 
 struct sim_machine;
 

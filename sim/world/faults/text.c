@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/world/faults/text.h"
 
-#include "sim/world/trace/call_text.h"
 #include "sim/world/network/retransmission.h"
+#include "sim/world/trace/call_text.h"
 
 #include <inttypes.h>
 #include <stdarg.h>

@@ -2,9 +2,9 @@
 #include "sim/world/programs/supervision.h"
 
 #include "sim/world/disk/posix.h"
-#include "sim/world/target/target.h"
 #include "sim/world/inside.h"
 #include "sim/world/programs/application.h"
+#include "sim/world/target/target.h"
 
 #include <assert.h>
 #include <signal.h>

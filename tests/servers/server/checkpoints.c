@@ -2,8 +2,8 @@
  * from the start. Prints how many continued from one. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/campaign/workers/watchdog.h"
-#include "sim/servers/drivers/drivers.h"
 #include "sim/explain/branches.h"
+#include "sim/servers/drivers/drivers.h"
 #include "sim/servers/server/server.h"
 #include "sim/world/target/target.h"
 

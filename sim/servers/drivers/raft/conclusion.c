@@ -6,9 +6,9 @@
 #include "sim/check/evidence.h"
 #include "sim/check/finding/finding.h"
 #include "sim/check/verdict.h"
+#include "sim/world/faults/hindrance.h"
 #include "sim/world/trace/details.h"
 #include "sim/world/trace/trail.h"
-#include "sim/world/faults/hindrance.h"
 
 #include <inttypes.h>
 

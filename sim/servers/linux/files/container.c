@@ -2,8 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/files/container.h"
 
-#include "sim/world/disk/chosen_files.h"
 #include "sim/servers/linux/kernel.h"
+#include "sim/world/disk/chosen_files.h"
 
 #include <dirent.h>
 #include <inttypes.h>

@@ -8,13 +8,13 @@
  * A mapped file has a second copy, its mirror. To keep the two coherent, a read first collects the mirror's changes,
  * and a change refreshes the mirror. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/disk/bandwidth.h"
-#include "sim/world/disk/chosen_files.h"
-#include "sim/world/disk/strict.h"
 #include "sim/servers/linux/control.h"
 #include "sim/servers/linux/files/container.h"
 #include "sim/servers/linux/io/terminal.h"
 #include "sim/servers/linux/kernel.h"
+#include "sim/world/disk/bandwidth.h"
+#include "sim/world/disk/chosen_files.h"
+#include "sim/world/disk/strict.h"
 
 #include <sys/uio.h>
 #include <unistd.h>

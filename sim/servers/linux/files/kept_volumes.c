@@ -11,9 +11,9 @@
  * A file cannot be in two places, so a second mount of the same files is a symbolic link to the first. Its mode
  * marks it as a mount, and says whether a path through it may be written. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/disk/chosen_files.h"
 #include "sim/servers/linux/files/container.h"
 #include "sim/servers/linux/kernel.h"
+#include "sim/world/disk/chosen_files.h"
 
 static void install(struct linux_kernel *kernel, struct sim_disk *disk, const char *name,
                     struct sim_disk_attributes wanted, const char *content)

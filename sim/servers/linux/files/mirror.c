@@ -5,9 +5,9 @@
  * A large file that is only read through its mappings, as bbolt's is, needs no comparison. The disk then keeps its
  * bytes in the window itself, even after the last close: a server that restarts maps the file again. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/disk/bandwidth.h"
 #include "sim/servers/linux/files/container.h"
 #include "sim/servers/linux/kernel.h"
+#include "sim/world/disk/bandwidth.h"
 
 #include <sys/mman.h>
 #include <unistd.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/linux/file_events.h"
 
-#include "sim/world/disk/chosen_files.h"
 #include "sim/servers/linux/control.h"
 #include "sim/servers/linux/kernel.h"
+#include "sim/world/disk/chosen_files.h"
 
 void linux_emulated_kernel_observe_files(struct linux_kernel *kernel, struct linux_file_observer observer)
 {

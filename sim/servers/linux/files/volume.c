@@ -6,11 +6,11 @@
  *
  * A disk operation's token is the ticket of the thread that waits for it, or 0 if none does. */
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/servers/linux/files/container.h"
+#include "sim/servers/linux/kernel.h"
 #include "sim/world/disk/chosen_files.h"
 #include "sim/world/disk/strict.h"
 #include "sim/world/disk/watcher.h"
-#include "sim/servers/linux/files/container.h"
-#include "sim/servers/linux/kernel.h"
 
 static uint64_t no_time(void *context)
 {

@@ -5,10 +5,10 @@
  * `wait.progress`, so a retry continues after them. Once any byte has moved, the call returns that count rather
  * than an error. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/disk/strict.h"
 #include "sim/servers/linux/io/terminal.h"
 #include "sim/servers/linux/kernel.h"
 #include "sim/servers/linux/process/computation.h"
+#include "sim/world/disk/strict.h"
 
 #include <sys/uio.h>
 

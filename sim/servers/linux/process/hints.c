@@ -9,9 +9,9 @@
  * - Whatever else changes a hinted property of a file calls linux_hints_outdate.
  * - Nothing is published while a thread is ahead, since the stub's state is then newer than the emulation's. */
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "sim/world/disk/watcher.h"
 #include "sim/servers/linux/files/container.h"
 #include "sim/servers/linux/kernel.h"
+#include "sim/world/disk/watcher.h"
 
 void linux_hints_outdate(struct linux_file *file)
 {

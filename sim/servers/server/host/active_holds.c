@@ -5,8 +5,8 @@
 #include "sim/servers/server/host/site_points.h"
 #include "sim/servers/server/host/sites.h"
 #include "sim/servers/server/state.h"
-#include "sim/world/trace/call_text.h"
 #include "sim/world/programs/processes.h"
+#include "sim/world/trace/call_text.h"
 
 #include <assert.h>
 #include <stdio.h>

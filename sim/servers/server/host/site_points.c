@@ -9,8 +9,8 @@
 #include "sim/servers/server/host/lock_sites.h"
 #include "sim/servers/server/host/sites.h"
 #include "sim/servers/server/state.h"
-#include "sim/world/trace/call_text.h"
 #include "sim/world/programs/processes.h"
+#include "sim/world/trace/call_text.h"
 
 #include <assert.h>
 #include <stdio.h>

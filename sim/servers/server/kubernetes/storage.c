@@ -5,10 +5,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/server/kubernetes/pods.h"
 
-#include "sim/world/disk/chosen_files.h"
-#include "sim/world/disk/posix.h"
 #include "sim/servers/server/containers/inside.h"
 #include "sim/servers/server/host/mounts.h"
+#include "sim/world/disk/chosen_files.h"
+#include "sim/world/disk/posix.h"
 
 #include <inttypes.h>
 

@@ -3,8 +3,8 @@
 
 #include "sim/check/evidence.h"
 #include "sim/check/finding/cause.h"
-#include "sim/world/disk/strict.h"
 #include "sim/servers/server/state.h"
+#include "sim/world/disk/strict.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -3,12 +3,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/servers/server/state.h"
 
-#include "sim/world/disk/chosen_files.h"
 #include "sim/servers/linux/file_events.h"
 #include "sim/servers/server/host/functions.h"
 #include "sim/servers/server/host/mounts.h"
 #include "sim/servers/server/host/site_points.h"
 #include "sim/servers/server/members/members.h"
+#include "sim/world/disk/chosen_files.h"
 #include "sim/world/native.h"
 #include "sim/world/programs/print_point.h"
 #include "sim/world/programs/request_point.h"

@@ -6,9 +6,9 @@
 #include "sim/base/text.h"
 #include "sim/check/evidence.h"
 #include "sim/servers/debug/debug.h"
+#include "sim/servers/server/members/members.h"
 #include "sim/world/disk/chosen_files.h"
 #include "sim/world/disk/posix.h"
-#include "sim/servers/server/members/members.h"
 #include "sim/world/faults/turns.h"
 
 #include <assert.h>

@@ -4,8 +4,8 @@
  * whenever the state of a member's most durable copy changes. The whole disk is searched before a copy is called the last. */
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/text.h"
-#include "sim/world/disk/observer.h"
 #include "sim/servers/server/trail/search.h"
+#include "sim/world/disk/observer.h"
 #include "sim/world/disk_paths.h"
 
 #include <assert.h>

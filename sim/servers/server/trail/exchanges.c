@@ -2,8 +2,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/base/memory.h"
 #include "sim/servers/server/trail/search.h"
-#include "sim/world/trace/details.h"
 #include "sim/world/faults/hindrance.h"
+#include "sim/world/trace/details.h"
 
 #include <stdlib.h>
 #include <string.h>

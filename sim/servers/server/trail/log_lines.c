@@ -13,8 +13,8 @@
 #include "sim/base/private_values.h"
 #include "sim/servers/server/trail/baseline.h"
 #include "sim/servers/server/trail/search.h"
-#include "sim/world/trace/details.h"
 #include "sim/world/faults/spans.h"
+#include "sim/world/trace/details.h"
 
 #include <stdlib.h>
 
