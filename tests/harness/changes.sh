@@ -2,7 +2,7 @@
 # shellcheck shell=sh
 # What has changed since the base, for the linters. The base is a commit that has passed CI,
 # and each release moves it at the latest.
-base_commit=dcf5fdba
+base_commit=7cf9718e
 
 # changed_files [COMMIT]: also those that are not committed. Prints nothing without the history.
 # A file that has only moved, or whose includes have, is unchanged.
