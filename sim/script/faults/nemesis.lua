@@ -11,6 +11,8 @@ local max = math.max
 ---@class nemesis.state
 ---@field c faultline.cluster
 ---@field pool fun(): (faultline.member|faultline.application)[] lists the candidates
+---@field is_adding? boolean
+---@field removal_count? integer in flight
 
 ---A fault that a regression test leaves out has made its draws, so the later ones stay the same.
 ---@type fun(on: nemesis.state, kind: string, options: table): function|false
@@ -159,13 +161,20 @@ function steps.membership(on)
   for _, m in ipairs(c:members { removed = true }) do
     if m.role == "learner" then learners[#learners + 1] = m end
   end
+  -- A new member can join only while the list of members that it was given is current.
+  if on.is_adding then return end
+  on.removal_count = on.removal_count or 0
   spawn(function()
     if #learners > 0 and random() < 0.5 then
       c:promote(choose(learners))
     elseif #voters >= 3 and (#voters >= 6 or random() < 0.5) then
+      on.removal_count = on.removal_count + 1
       c:remove_member(choose(voters))
-    else
+      on.removal_count = on.removal_count - 1
+    elseif on.removal_count == 0 then
+      on.is_adding = true
       c:add_member { learner = random() < 0.3 }
+      on.is_adding = false
     end
   end)
 end
