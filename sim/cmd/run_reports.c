@@ -264,6 +264,10 @@ int cmd_run_report(struct run *run, const struct campaign *campaign)
         } else if (run->printer.with_claims) {
             campaign_print_claims(&run->printer, campaign);
         }
+        bool has_replaced_summary = run->printer.volume == CAMPAIGN_LOUD && campaign_has_modes(campaign);
+        if (has_replaced_summary && run->plan.options.cluster[0]) {
+            campaign_answer_print(stdout, campaign);
+        }
         print_ending(run, campaign);
     }
     bool is_written = write_all(run, campaign);
