@@ -35,6 +35,32 @@ Test(check_store, another_value)
     rig_release(&rig);
 }
 
+enum { BEYOND_MEMORY = 70000 }; /* The checker keeps fewer changes than this. */
+
+/* m2 begins to apply only when m1 has made all its changes, and makes a wrong one at revision `wrong`. */
+static enum check_judge replay_late(int64_t wrong)
+{
+    struct rig rig;
+    rig_init(&rig);
+    for (uint32_t member = 1; member <= 2; member++) {
+        for (int64_t revision = 2; revision <= BEYOND_MEMORY; revision++) {
+            const char *value = member == 2 && revision == wrong ? "w" : "v";
+            rig_change(&rig, member, "k", value, revision, 2, revision - 1, 0);
+        }
+    }
+
+    enum check_judge verdict = rig_verdict(&rig);
+    rig_release(&rig);
+    return verdict;
+}
+
+Test(check_store, a_replay_may_begin_before_the_oldest_change_that_is_kept)
+{
+    cr_assert_eq(replay_late(0), CHECK_COUNT);
+    cr_assert_eq(replay_late(BEYOND_MEMORY - (1 << 16) + 1), CHECK_STORE);
+    cr_assert_eq(replay_late(BEYOND_MEMORY), CHECK_STORE);
+}
+
 Test(check_store, another_lease)
 {
     struct rig rig;

@@ -426,14 +426,16 @@ void check_store_change(struct check *check, uint64_t now, struct check_member *
             stream->is_known = false;
         }
     }
-    if (!stream->is_known) {
-        stream->next = check_store_sequence(store, change.revision) + (uint64_t)sub;
+    if (!stream->is_known || stream->next == 0) {
+        /* After a restart, a member may replay revisions that are older than all the changes that are kept. */
+        bool is_dropped = store->kept > 1 && change.revision <= store->known_from;
+        stream->next = is_dropped ? 0 : check_store_sequence(store, change.revision) + (uint64_t)sub;
     }
     bool is_new = change.revision > store->revision || stream->next >= store->next;
     if (is_new) {
         enter(check, now, member, change, event->record.key);
         stream->next = store->next;
-    } else {
+    } else if (stream->next != 0) {
         compare(check, now, member, &change, event->record.key, stream->next);
         stream->next++;
     }

@@ -88,7 +88,7 @@ struct check_stream {
     bool is_known; /* revision and sub are those of its last change. */
     int64_t revision;
     int64_t sub;
-    uint64_t next; /* The sequence number its next change should have. */
+    uint64_t next; /* The sequence number its next change should have; 0 if that is no longer kept. */
     bool is_applied_known;
     int64_t applied_revision; /* After its last apply. */
     uint32_t changes;         /* Since then. */
