@@ -30,7 +30,7 @@ catches() {
 }
 
 catches history 1 R19 txn-conditions N03
-catches durability 5 N435 N410 N132
+catches durability 5 N435 L18 N132
 catches monotone 5 N435 N410 R19
 catches store 5 N435 N410 N113
 catches lease 4 revocation-fence lease-attach lease-last-key

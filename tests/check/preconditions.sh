@@ -32,13 +32,12 @@ echo "scenario 'lie' { cluster = { members = 5 }, tolerance = 'lossy', run = fun
     $removal; m = c:followers()[2]; m:disk { lie = true }; $restart end }" >lie.lua
 gives 0 'a restart undid a change of membership on a disk' run lie.lua --seeds 5
 
-# trips MUTANT FINDING [SEEDS [EPISODE]]: name the episode if few default walks have it, so that no lucky seed decides.
+# trips MUTANT FINDING [SEEDS]
 trips() {
     test_case "$1"
     sh "$root/tests/mutants/build.sh" "$build" "$root"/tests/mutants/*/"$1.mutant" mutant 2>build.log
     faultline=$work/mutant/faultline
-    gives 1 "$2" fuzz "$root/scenarios/swarm/walk.lua" --param audit=none --seeds "${3:-200}" --jobs 1 \
-        ${4:+--param "episode=$4"}
+    gives 1 "$2" fuzz "$root/scenarios/swarm/walk.lua" --param audit=none --seeds "${3:-200}" --jobs 1
 }
 
 trips forgotten-removal 'configuration: change undone by a restart' 30
@@ -47,8 +46,8 @@ echo "scenario 'removal' { cluster = { members = 2 }, run = function(c) $removal
 gives 1 '^progress: 1 of 1 voters .* no leader.*undid a change' run removal.lua --seeds 5
 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
-    trips unknown-candidate '^progress: .* there is no leader' 1500 missed_changes
-    trips torn-commit 'configuration: restart two changes behind' 200 comeback
+    trips unknown-candidate '^progress: .* there is no leader' 1500
+    trips torn-commit 'configuration: restart two changes behind'
     trips late-founder 'configuration: campaign without the initial members' 600
     trips change-without-commit 'configuration: two pending changes'
     trips append-previous-term "log-matching: append outside the leader's log" 10
