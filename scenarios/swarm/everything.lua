@@ -36,6 +36,29 @@ local function rest(swarm)
   if world.quiet_periods and random(2) == 1 then swarm:rest() else sleep(random(0.1, 2.0)) end
 end
 
+-- Without the checker `persisted`, only a power loss shows that a member acknowledged a write before its sync. The
+-- writes overlap, so that some arrive during the sync of others.
+---@param swarm swarm.state
+local function cut_power_at_acknowledgement(swarm)
+  local c, writes = swarm.c, {}
+  swarm:pause_clients()
+  swarm:clean_network()
+  for _, m in ipairs(kit.running(c)) do m:disk { sync = E / 20 } end
+  local client = c:client { endpoints = c:leader(), timeout = 2*s + E }
+  client:get("last/1") -- Establish the connection.
+  for i = 1, 8 do
+    writes[i] = client:async("put", "last/" .. i, "v")
+    sleep(random() * E / 200)
+  end
+  writes[#writes]:await()
+  for _, m in ipairs(kit.running(c)) do
+    m:disk { sync = swarm.world.disk.sync }
+    m:power_off()
+  end
+  swarm:heal()
+  audits.await_write(swarm)
+end
+
 -- A campaign in which one of these had no part has not tried what it says.
 local armed = { "crash", "power off", "pause", "cut" }
 local checkers = { "store", "history", "durability", "watch", "progress", "expect" }
@@ -83,6 +106,8 @@ scenario "swarm: everything at once, within what is promised" {
     if not world.has_pinned_faults and (offers("etcd") or c:leader()) then
       sometimes("a leader is elected during the faults", c:leader() and c:leader().term > 3)
     end
+    local needs_power_loss = offers("model") and not (checker_runs("persisted") or world.has_pinned_faults)
+    for _ = 1, needs_power_loss and 3 or 0 do cut_power_at_acknowledgement(swarm) end
     -- The built-in core's checkers of liveness watch every member throughout the run.
     if not (offers("etcd") or swarm.is_stuck) then
       swarm.load:stop()

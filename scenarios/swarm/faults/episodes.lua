@@ -57,11 +57,11 @@ episodes.comeback = {
 
     local near = { victim, choose { on.followers[2], on.followers[2], c[#c] } }
     c:inject("isolate", { on = near[2] })
-    on.clients[on.leader.name]:put("k", ("x"):rep(choose { 1, 8*KiB, 8*KiB })) -- Only a write of several pages tears.
+    on.clients[on.leader.name]:put("k", ("x"):rep(8*KiB)) -- Only a write of several pages tears.
     changes.come_back(on, victim, near, function()
       absence:undo()
       sleep(E)
-    end)
+    end, offers("model") and "before:sync" or nil) -- The built-in core stores the whole batch in one write.
     return true
   end,
 }
@@ -183,13 +183,16 @@ episodes.missed_changes = {
     sleep(E)
 
     local may_miss_voter = #voters > 2 and random(2) == 1
-    c:isolate(may_miss_voter and choose(on.followers) or learner)
+    local absent = may_miss_voter and choose(on.followers) or learner
+    c:isolate(absent)
     local learners = { learner }
     for _ = 1, choose { 1, 1, 2, 3 } do
       if not change_voters(c, voters, learners) then break end
     end
     sleep(choose { 0, 2*ms, E, E })
-    changes.lose_minority(c, voters, #voters)
+    -- Recovery is hardest if the absent member survives, and the voters that it knows do not.
+    local oldest = { table.unpack(kit.others(voters, absent), 1, c:spare(#voters)) }
+    changes.lose_minority(c, random(3) > 1 and oldest or voters, #voters)
   end,
 }
 
