@@ -62,6 +62,28 @@ scenario "the leader is on the majority side" {
   end,
 }
 
+-- TCP delivers an append after the partition, or reports a broken connection. Without TCP the append is lost silently,
+-- and the leader must send it again although nothing is written later.
+if common.is_etcd and not offers("processes") then
+  scenario "a partition loses the last append" {
+    claims = { "partition.heal" },
+    seeds = common.SEEDS,
+    cluster = common.cluster(),
+    network = { tcp = false },
+    run = function(c)
+      local leader = common.settle(c)
+      local isolated = choose(c:followers())
+      local client = common.client_of(c, isolated)
+      c:isolate(isolated)
+      common.put(common.client_of(c, leader), "k", "v")
+      c:heal()
+      claim("partition.heal", function()
+        common.await("the member catches up", function() return client:get("k", { serializable = true }) == "v" end)
+      end)
+    end,
+  }
+end
+
 ---Reads from an isolated leader as soon as the others have accepted a write, which may be before it steps down. The
 ---history checker decides whether that read may be stale.
 ---@param c faultline.cluster
