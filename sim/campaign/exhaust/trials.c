@@ -131,7 +131,7 @@ static void cover_classes(const struct cover *cover, uint32_t keep)
 }
 
 /* Just before something becomes durable, the most is unsynced. Any earlier mixture is then possible too. */
-static void cover_mixtures(const struct cover *cover)
+static void cover_mixtures(struct cover *cover)
 {
     for (uint32_t i = 0; i < cover->moment_count; i++) {
         const struct moment *moment = &cover->moments[i];
@@ -144,6 +144,10 @@ static void cover_mixtures(const struct cover *cover)
         }
         if (disk->unsynced_writes > 1) {
             add(cover, moment, SIM_KEEP_MIXTURE + 1, moment->next, moment->next);
+            /* Few mixtures keep a later write, such as a commit marker, without all of an earlier one. */
+            cover->tear = SIM_TEAR_SECTOR;
+            add(cover, moment, SIM_KEEP_ALL, moment->next, moment->next);
+            cover->tear = SIM_TEAR_NONE;
         }
         /* Losing all names may fail in a way that only POSIX permits, and hide a failure that is real. */
         if (disk->ext4_unsynced_names > 0 && disk->ext4_unsynced_names < disk->unsynced_names) {
@@ -161,7 +165,7 @@ static void cover_tears(struct cover *cover)
         if (moment->is_before || page_count < 2) {
             continue;
         }
-        for (cover->tear = SIM_TEAR_PAGE; cover->tear < SIM_TEAR_COUNT; cover->tear++) {
+        for (cover->tear = SIM_TEAR_PAGE; cover->tear <= SIM_TEAR_TAIL; cover->tear++) {
             bool is_like_page = cover->tear == SIM_TEAR_HEAD && page_count / 2 == 1;
             if (!is_like_page) {
                 add(cover, moment, SIM_KEEP_ALL, moment->next, moment->next);

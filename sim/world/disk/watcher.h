@@ -25,7 +25,7 @@ enum sim_disk_tear {
     SIM_TEAR_TAIL, /* The second half, and the file's new size. */
     /* All but the sector in the middle of the file's unsynced bytes, however many writes those are. */
     SIM_TEAR_SECTOR,
-    SIM_TEAR_COUNT = SIM_TEAR_SECTOR /* The fault of a step can name only the tears before it. */
+    SIM_TEAR_COUNT
 };
 
 struct sim_disk_change {

@@ -12,7 +12,7 @@
 #include <string.h>
 
 static const char *const keep_names[SIM_KEEP_MIXTURE] = {"", "/none", "/names", "/all"};
-static const char *const tear_names[SIM_TEAR_COUNT] = {"", "/page", "/head", "/tail"};
+static const char *const tear_names[SIM_TEAR_COUNT] = {"", "/page", "/head", "/tail", "/sector"};
 
 const char *sim_step_fault_name(enum sim_step_fault kind)
 {

@@ -24,8 +24,8 @@ LUA
 compiler=$2
 set -- fuzz counter.lua --program ./counter --jobs 1
 
-modes='in-place journal-short journal-marker two-files no-sync no-folder-sync'
-[ "${FAULTLINE_DEEP:-}" != 1 ] || modes="$modes unlink-first sync-after-rename reply-first journal-marker-apart"
+modes='in-place journal-short journal-marker journal-marker-apart two-files no-sync no-folder-sync'
+[ "${FAULTLINE_DEEP:-}" != 1 ] || modes="$modes unlink-first sync-after-rename reply-first"
 for mode in $modes; do
     test_case "the mode $mode"
     gives 1 '^expect: \|^assertion: ' "$@" --param "mode=$mode" --fail-fast
