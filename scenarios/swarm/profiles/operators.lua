@@ -104,6 +104,7 @@ function workloads.leases(_, cli)
   end)
   return function()
     for _, lease in ipairs(kept) do lease:auto(false) end
+    cli:disconnect() -- On a slow link, the renewals that wait on the stream could keep the leases for hours.
     eventually(function()
       local left = cli:range("leased/", "leased0", { count_only = true })
       return left and left.count == 0

@@ -3,6 +3,7 @@
 
 #include "sim/check/client/lease_queue.h"
 #include "sim/check/client/operands.h"
+#include "sim/check/client/other_clients.h"
 #include "sim/check/clocks.h"
 #include "sim/check/evidence.h"
 
@@ -171,6 +172,14 @@ void check_see_transfer(struct check_clients *clients, const struct seen_request
 {
     if (request->message->request.kind == WIRE_MOVE_LEADER) {
         *CHECK_PUSH(clients->transfers_ns) = clients->now;
+    }
+}
+
+void check_observed_transfer(struct check *check, uint64_t now)
+{
+    struct check_clients *clients = check_clients_enter(check, now);
+    if (clients) {
+        *CHECK_PUSH(clients->transfers_ns) = now;
     }
 }
 

@@ -213,6 +213,30 @@ void check_leases_renewal_sent(struct check_clients *clients, int64_t id)
     lease->countdown.stamp = 0;
 }
 
+void check_leases_renewal_dropped(struct check_clients *clients, const struct seen_request *request)
+{
+    const struct seen_lease *lease = check_lease_of(clients, request->message->request.lease);
+    check_table_add(&clients->dropped_renewals, request->key, (uint32_t)(lease - clients->leases.at));
+}
+
+void check_leases_late_reply(struct check_clients *clients, uint64_t key,
+                             const struct wire_response *response)
+{
+    uint32_t slot = check_table_find(&clients->dropped_renewals, key);
+    if (slot == CHECK_TABLE_NONE) {
+        return;
+    }
+
+    check_table_remove(&clients->dropped_renewals, key);
+    if (response->status == BASE_OK && response->ttl_s > 0) {
+        struct seen_lease *lease = &clients->leases.at[slot];
+        check_clients_limit(clients, CHECK_BIT(LEASE), "a reply that took over 300 s is unchecked");
+        lease->refreshed_ns = clients->now;
+        lease->renewed_stamp = clients->stamp;
+        lease->open_renewals--;
+    }
+}
+
 void check_leases_sent(struct check_clients *clients, struct seen_request *request)
 {
     const struct wire_request *sent = &request->message->request;

@@ -34,6 +34,9 @@ enum check_proxy_state check_proxy_state_of(const struct check *check, uint32_t 
 /* The evidence that the report gives for the allowances that follow: "sh changed a member's files". */
 void check_unobserved_because(struct check *check, const char *evidence);
 
+/* An observed client has asked for a transfer of leadership. */
+void check_observed_transfer(struct check *check, uint64_t now);
+
 /* A member starts that compacts what is older than `period_ns`, or all but so many `revisions`. 0 is neither. Any
  * member may lead, so the shortest retention applies for the rest of the run. */
 void check_retention(struct check *check, uint64_t period_ns, uint64_t revisions);

@@ -368,6 +368,7 @@ struct check_clients {
     CHECK_LIST(struct seen_request) requests;
     uint64_t sweep_ns;
     struct check_table expired; /* The key-value requests that were pending for too long. */
+    struct check_table dropped_renewals; /* Likewise the renewals, each with the slot of its lease. */
     CHECK_LIST(struct seen_write *) writes;
     struct seen_intents range_deletes;
     int64_t compaction_requested;             /* The highest, */
@@ -710,6 +711,10 @@ bool check_leases_outlasts(struct check_clients *clients, int64_t id);
 /* The cluster in which the lease that had this id at `stamp` must still exist; NULL if it may have ended. */
 const struct seen_cluster *check_leases_lives_in(struct check_clients *clients, int64_t id, uint64_t stamp);
 void check_leases_renewal_sent(struct check_clients *clients, int64_t id);
+/* A renewal can wait behind others on its stream for longer than requests are kept, and still extend its lease. */
+void check_leases_renewal_dropped(struct check_clients *clients, const struct seen_request *request);
+void check_leases_late_reply(struct check_clients *clients, uint64_t key,
+                             const struct wire_response *response);
 void check_leases_sent(struct check_clients *clients, struct seen_request *request);
 void check_leases_replied(struct check_clients *clients, struct seen_cluster *cluster,
                           const struct seen_request *request, const struct wire_response *response);

@@ -51,6 +51,7 @@ void check_clients_free(struct check_clients *clients)
     check_seen_clusters_release(clients);
     check_table_release(&clients->pending);
     check_table_release(&clients->expired);
+    check_table_release(&clients->dropped_renewals);
     check_table_release(&clients->lease_table);
     check_table_release(&clients->watch_table);
     check_table_release(&clients->transient_events);
@@ -110,6 +111,8 @@ static void drop_old_requests(struct check_clients *clients)
             struct seen_request request = take_request(clients, slot);
             if (request.message->request.kind == WIRE_KV) {
                 check_table_add(&clients->expired, request.key, 0);
+            } else if (request.message->request.kind == WIRE_LEASE_KEEPALIVE) {
+                check_leases_renewal_dropped(clients, &request);
             }
             free(request.message);
         }
@@ -396,6 +399,7 @@ void check_client_received(struct check *check, uint64_t now, uint32_t client,
     }
     uint32_t slot = check_table_find(&clients->pending, key);
     if (slot == CHECK_TABLE_NONE) {
+        check_leases_late_reply(clients, key, &message->response);
         /* The end of a whole stream has no header. */
         if (message->response.status == BASE_CANCELED && message->response.revision > 0) {
             check_watches_canceled(clients, key);

@@ -254,6 +254,11 @@ static void on_request(struct etcd_observed_call *call, struct base_bytes bytes,
         }
         return;
     }
+    if (call->method->effect == ETCD_TRANSFERS) {
+        check_observed_transfer(world_of(call)->check, world_of(call)->now_ns);
+        etcd_rules_see_transfer(call->observer->member);
+        return;
+    }
 
     struct wire_request request;
     bool is_decoded =

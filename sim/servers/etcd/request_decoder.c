@@ -30,6 +30,7 @@ static const struct etcd_method methods[] = {
     {ETCD("Cluster/MemberPromote"), ETCD_CHANGES_MEMBERS, WIRE_MEMBER_PROMOTE, 0},
     {ETCD("Maintenance/Status"), ETCD_READS, WIRE_STATUS, 0},
     {ETCD("Maintenance/Alarm"), ETCD_CHANGES_ALARMS, NONE, 0},
+    {ETCD("Maintenance/MoveLeader"), ETCD_TRANSFERS, NONE, 0},
     {ETCD("Maintenance/"), ETCD_IGNORED, NONE, 0},
     {ETCD("Auth/UserAdd"), ETCD_CHANGES_USERS, WIRE_OPERATION, WIRE_AUTH_ADD_USER},
     {ETCD("Auth/UserDelete"), ETCD_CHANGES_USERS, WIRE_OPERATION, WIRE_AUTH_REMOVE_USER},

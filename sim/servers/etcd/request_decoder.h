@@ -10,6 +10,7 @@ enum etcd_effect {
     ETCD_IGNORED, /* Nothing, and the checkers have no use for the reply. */
     ETCD_READS,
     ETCD_CHANGES_ALARMS, /* No checker models them, but the trace shows who raised one. */
+    ETCD_TRANSFERS,      /* While it tries, the leader drops proposals. */
     ETCD_WRITES,
     ETCD_COMPACTS,
     ETCD_CHANGES_MEMBERS,

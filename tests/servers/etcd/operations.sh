@@ -11,6 +11,19 @@ seeds=1
 on_etcd 0 ' 15 held' run "$root/scenarios/servers/operations" --seeds "$seeds" --jobs 1
 ! grep -q 'encrypted or unreadable' out || fail "peer TLS blinded the Raft checkers"
 
+test_case "another client's failed transfer delays an expiry, and the report says so"
+write_case 'c:await_healthy()
+    local leader, target = c:leader(), c:followers()[1]
+    local cli = c:client { endpoints = leader }
+    target:crash()
+    cli:put("k", "v", { lease = assert(cli:grant(3*s)) })
+    sleep(2.7*s)
+    c:exec { "etcdctl", "--endpoints", c:endpoints { leader }, "move-leader", target.member_id }
+    expect(cli:get("k") == "v")
+    sleep(5*s)
+    expect(cli:get("k") == nil)' 'members = 3'
+on_etcd 0 'it fell due during a failed transfer' run case.lua
+
 # The second run of a process, and a run in another process, repeat the first.
 write_case 'expect(c:client():put("k", "v"))' 'tls = true, auth = true'
 on_etcd 0 'digest' replay case.lua --seed 1

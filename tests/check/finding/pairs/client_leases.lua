@@ -128,6 +128,17 @@ trips("lease did not expire: m1 still has", function()
   box.read("a", ATTACHED)
 end)
 
+trips("lease did not expire: m1 still has", function()
+  attached()
+  local acknowledge = box.send(lease "keepalive")
+  box.final_round()
+  wait(400)
+  box.send(get "b") -- The checker now drops the requests that are too old.
+  if unless "the renewal is acknowledged after 400 s" then acknowledge(answer(10)) end
+  wait(5)
+  box.read("a", ATTACHED)
+end)
+
 trips("wrong granted TTL…were requested", function()
   box.begin(unless "the election timeout explains it" and { election_ns = 60 * SECOND, tick_ns = SECOND })
   box.send(lease("grant", { ttl_s = 10 }), 1, unless "a proxy answers" and box.proxied()) {
