@@ -325,7 +325,8 @@ local bugs = {
   },
   {
     id = "dropped-change", title = "A dropped membership change extends every lease",
-    link = report "dropped-change", symptoms = { TOO_LONG }, cause = causes.dropped_change,
+    link = report "dropped-change", symptoms = { TOO_LONG, "lease: lease did not expire" },
+    cause = causes.dropped_change,
     reproductions = { "dropped-change.lua" },
   },
   {

@@ -24,6 +24,20 @@ local function filtered(events, filter, machine)
   return found
 end
 
+---@param filter string|table
+---@return string key that only filters with the same result share
+local function key_of(filter)
+  if type(filter) == "string" then return "text " .. filter end
+
+  local fields = {}
+  for field, value in pairs(filter) do
+    local text = math.type(value) == "float" and ("%a"):format(value) or tostring(value) -- tostring rounds a time.
+    fields[#fields + 1] = ("%q %s %q"):format(field, type(value), text)
+  end
+  table.sort(fields)
+  return table.concat(fields, "\n")
+end
+
 ---Adds `run:select`, and joins the events of each call.
 ---@param run table
 ---@param facts table[] which only queries return
@@ -46,15 +60,15 @@ local function add_select(run, facts)
     by_kind[fact.kind], list[#list + 1] = list, fact
   end
 
-  -- A cause may repeat a pattern for each of thousands of events, and a log may have 100,000 lines.
-  local by_pattern = {}
+  -- A cause may repeat a filter for each of thousands of events, and a log may have 100,000 lines.
+  local by_filter = {}
   function run:select(kind, filter, machine)
     local events = by_kind[kind]
-    if not events or type(filter) ~= "string" then return filtered(events or {}, filter, machine) end
+    if not events or not filter then return filtered(events or {}, filter, machine) end
 
-    local key = kind .. "\n" .. filter
-    by_pattern[key] = by_pattern[key] or filtered(events, filter)
-    return filtered(by_pattern[key], nil, machine)
+    local key = kind .. "\n" .. key_of(filter)
+    by_filter[key] = by_filter[key] or filtered(events, filter)
+    return filtered(by_filter[key], nil, machine)
   end
 end
 

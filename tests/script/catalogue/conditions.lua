@@ -434,6 +434,19 @@ case("the leader drops a change between two lookups", function()
   expect(not dropped(4, "m1", 40))
 end)
 
+case("the leader drops a change before a lease is due", function()
+  local function dropped(time, member, found_at)
+    local events = { leads(1, "m1", 2), log(time, member, "ignoring conf change") }
+    local run = run_of({ renewed_at = 3, due_at = 12 }, events)
+    run.time = found_at
+    return causes.dropped_change(run)
+  end
+  expect(dropped(5, "m1", 13.9))
+  expect(not dropped(5, "m1", 14.1))
+  expect(not dropped(2, "m1", 12.1))
+  expect(not dropped(5, "m2", 12.1))
+end)
+
 case("a member's own snapshot follows a newer one", function()
   local function accepted(index)
     return run_of({ member = "m1" }, {

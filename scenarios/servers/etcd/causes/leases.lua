@@ -516,11 +516,18 @@ function causes.lookup_without_countdown(run)
   return false
 end
 
--- Between the two lookups, the leader dropped a change and restarted the countdown, as it does after an election.
+-- The leader dropped a change and restarted the countdown, as it does after an election: between two lookups, or before
+-- the lease was due.
 function causes.dropped_change(run)
   local finding, leader = run.finding, last(leaders.elections(run)).machine
   local line = evidence.logged(run, leader, "ignoring conf change")
-  if not line or not finding.earlier_at or line.time <= finding.earlier_at - 0.1 then return false end
+  if not line then return false end
+  if finding.renewed_at then -- The lease is overdue by no more than had passed of its countdown.
+    local passed = line.time - math.max(finding.renewed_at, last(leaders.elections(run)).time)
+    return passed > 0 and run.time - finding.due_at <= passed
+  end
+
+  if not finding.earlier_at or line.time <= finding.earlier_at - 0.1 then return false end
   local counted = math.max(0, finding.sent_at - line.time - request_timeout(run, leader))
   return finding.remaining <= finding.ttl + leaders.election_timeout(run, leader) - counted
 end
