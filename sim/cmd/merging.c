@@ -101,8 +101,8 @@ bool cmd_accept_repetitions(const struct campaign_command *command)
         for (const struct campaign_word *earlier = command->words; earlier < word; earlier++) {
             if (replaces(word, earlier) && !is_same_word(earlier, word)) {
                 fprintf(stderr,
-                        "faultline %s: %s: found a second value, expected only one; remove the other\n",
-                        command->name, word->option->name);
+                        "faultline %s: %s: found a second value, \"%s\" after \"%s\"; remove one of them\n",
+                        command->name, word->option->name, word->value, earlier->value);
                 return false;
             }
         }
