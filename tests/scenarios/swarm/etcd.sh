@@ -11,11 +11,11 @@ set -eu
 sequence() {
     want=$1 text=$2 names=$3
     shift 3
-    for default in members=3 features=none; do
+    for default in members=3 features=none compaction_batch=0; do
         case "$*" in *"--param ${default%=*}="*) ;; *) set -- "$@" --param $default ;; esac
     done
     on_etcd "$want" "$text" fuzz "${fuzzer:-$root/scenarios/swarm/servers.lua}" --seeds 1 --jobs 1 --faults none -v \
-        --param duration=0 --param workloads= --param compaction_batch=0 --param pre_vote=true --param snapshot_entries=5 \
+        --param duration=0 --param workloads= --param pre_vote=true --param snapshot_entries=5 \
         --param socket_buffer=1048576 --param sync_time=0.003 --param "sequence=$names" "$@"
 }
 
@@ -68,7 +68,7 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
         test_case "$name"
         batch=
         case $name in
-        overlapping_maintenance) feature=corruption_checks batch=--param=compaction_batch=2 ;;
+        overlapping_maintenance) feature=corruption_checks batch=compaction_batch=2 ;;
         retention) feature=short_log ;;
         over_quota | full_store) feature=quota ;;
         automatic_compaction) feature=auto_compaction ;;
@@ -78,7 +78,7 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
             echo "skipped: the sequence $name needs etcd 3.5.14"
             continue
         fi
-        sequence 0 ' 0 did not' "$name" --known shipped --param features=$feature ${batch:+"$batch"}
+        sequence 0 ' 0 did not' "$name" --known shipped --param features=$feature ${batch:+--param "$batch"}
     done <names
 fi
 finish

@@ -100,7 +100,8 @@ STATEMENTS = [
     "cli:put(unique_value())", "sleep(random(5) .. 'x')", "table.insert(list, 1) nothing()", "c[1]:crash(1, 2, 3) c[9]:crash()",
 ]
 PREAMBLE = ["local cli, n, list = c:client { timeout = 1*s }, 1, {}", "function spoil() n = n + 100; error('spoilt') end",
-            "function bump_and_get() n = n + 1; return n end"] + ["sleep(0)"] * 12
+            "function bump_and_get() n = n + 1; return n end",
+            'c:client():put("first", 1) -- A session in which no write succeeds is not judged.'] + ["sleep(0)"] * 12
 
 
 def check_prompt(rng):

@@ -25,6 +25,6 @@ leads 1 '^expect: no failover: a[123] did not take the lock' once 5 'the holder 
 if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     test_case "the step after a pause has another kind, and a token fences it"
     leads 1 '^expect: needs fencing' deaf 15 'the holder is paused'
-    leads 0 'held; 1 stale action fenced' fenced 15 'the holder is paused'
+    leads 0 'held; 3 stale actions fenced' fenced 15 'the holder is paused'
 fi
 finish

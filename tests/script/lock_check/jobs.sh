@@ -27,6 +27,6 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     works 1 'loss not noticed' stopping 'the holder gets SIGTERM'
     works 0 'held' sound 'the holder gets SIGTERM' 'steps = 8,'
     works 1 'loss not noticed' second_term 'the holder is cut off'
-    works 1 'loss not noticed' second_term 'the store restarts'
+    works 1 'loss not noticed' second_term 'the store restarts' 'steps = 1, in_memory = false,'
 fi
 finish
