@@ -38,7 +38,7 @@ static bool has_parameter(const struct script_state *state)
 
 static bool has_file(const struct sim_target *target)
 {
-    return target->choices.description || target->cluster_defaults;
+    return target->choices.description || target->choices.cluster_files || target->cluster_defaults;
 }
 
 bool script_timeouts_are_users(const struct script_state *state)

@@ -28,6 +28,10 @@ has 'missed, with 12 a day'
 sed 's/"100ms"/"500ms"/; s/timeout":"1s"/timeout":"5s"/' etcd.log >patient.log
 reads 0 'heartbeat 500 ms, election timeout 5 s' patient.log
 
+test_case "a log's election timeout need not be whole heartbeats, as in etcd"
+sed 's/"500ms"/"300ms"/' patient.log >uneven.log
+reads 0 'heartbeat 300 ms, election timeout' uneven.log
+
 test_case "a log without a write may hide an old alarm"
 grep -v 'saved snapshot' patient.log >silent.log
 reads 3 'neither a write nor the state of the alarms' silent.log
