@@ -367,7 +367,7 @@ struct check_clients {
     struct check_table pending; /* To slots of `requests`. */
     CHECK_LIST(struct seen_request) requests;
     uint64_t sweep_ns;
-    struct check_table expired; /* The key-value requests that were pending for too long. */
+    struct check_table expired;          /* The key-value requests that were pending for too long. */
     struct check_table dropped_renewals; /* Likewise the renewals, each with the slot of its lease. */
     CHECK_LIST(struct seen_write *) writes;
     struct seen_intents range_deletes;

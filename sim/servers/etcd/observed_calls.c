@@ -15,6 +15,7 @@
 #include "sim/check/signature.h"
 #include "sim/servers/etcd/codec.h"
 #include "sim/servers/etcd/protobuf.h"
+#include "sim/servers/etcd/rules.h"
 #include "sim/servers/server/protocols/grpc.h"
 #include "sim/world/activity/activity.h"
 #include "sim/world/ending/evidence/served.h"
