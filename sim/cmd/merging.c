@@ -100,9 +100,12 @@ bool cmd_accept_repetitions(const struct campaign_command *command)
 
         for (const struct campaign_word *earlier = command->words; earlier < word; earlier++) {
             if (replaces(word, earlier) && !is_same_word(earlier, word)) {
-                fprintf(stderr,
-                        "faultline %s: %s: found a second value, \"%s\" after \"%s\"; remove one of them\n",
-                        command->name, word->option->name, word->value, earlier->value);
+                fprintf(stderr, "faultline %s: %s: found a second value", command->name, word->option->name);
+                if (word->option->merge == MERGE_BY_NAME) { /* The value itself may be a secret. */
+                    const struct base_bytes name = name_of(word);
+                    fprintf(stderr, " of %.*s", (int)name.size, (const char *)name.data);
+                }
+                fputs(", expected only one; remove the other\n", stderr);
                 return false;
             }
         }

@@ -37,7 +37,7 @@ gives 1 '(4 runs)' run --db kept.db --resume
 
 test_case "no other option drops a value"
 gives 2 '--jobs: found a second value' run two.lua --jobs 1 --jobs 2
-gives 2 '--param: found a second value' run two.lua --param n=1 --param n=2
+gives 2 '--param: found a second value of n, expected' run two.lua --param n=1 --param n=2
 gives 2 '--seed: found a second value' replay two.lua --scenario one --seed 1 --seed 2
 gives 2 '--scenario: found a second value' replay two.lua --scenario one --scenario two --seed 1
 gives 0 '' run two.lua --seeds 1 --jobs 1 --jobs 1
