@@ -62,14 +62,14 @@ scenario "the leader is on the majority side" {
   end,
 }
 
--- TCP delivers an append after the partition, or reports a broken connection. Without TCP the append is lost silently,
--- and the leader must send it again although nothing is written later.
-if common.is_etcd and not offers("processes") then
-  scenario "a partition loses the last append" {
+-- TCP delivers an append after the partition, or reports a broken connection. A core runs without TCP here, so the
+-- append is lost silently, and the leader must send it again although nothing is written later.
+if common.is_etcd then
+  scenario "a partition holds up the last append" {
     claims = { "partition.heal" },
     seeds = common.SEEDS,
     cluster = common.cluster(),
-    network = { tcp = false },
+    network = { tcp = offers("processes") },
     run = function(c)
       local leader = common.settle(c)
       local isolated = choose(c:followers())
