@@ -59,6 +59,14 @@ for percent in 50 100; do
     restart 3 "only [0-9]* of the members' [0-9]* messages could be read; first, m. sent m. .x"
 done
 
+test_case "an append that resembles a snapshot has entries too"
+obscure digest
+gives 0 '1 held' run case.lua --server driver.lua --filter random --seed 21
+
+test_case "a vote counts if only another request of the campaign is readable"
+obscure pack=30
+gives 3 'messages could be read' run case.lua --server driver.lua --filter random --seed 10
+
 seeds=1
 [ "${FAULTLINE_DEEP:-}" != 1 ] || seeds=100
 for change in digest pack=2 pack=30; do

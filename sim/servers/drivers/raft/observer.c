@@ -57,6 +57,14 @@ static void classify_unknown(const struct driver_observer *observer, const struc
     }
 }
 
+static bool carries_entries(const struct driver_observer *observer, const struct server_value *append)
+{
+    struct dialect_entry entry;
+    uint32_t count = 0;
+    return dialect_first_entry(&observer->run->file->raft.dialect->append.entries, append, &entry, &count) &&
+           count > 0;
+}
+
 static void follow_values(struct driver_observer *observer, const struct server_value *body,
                           const struct check_sighting *append, struct check_shown_entries *entries)
 {
@@ -113,6 +121,11 @@ static void see_sent(void *context, const struct server_peer_message *message, v
     }
     if (reading == DRIVER_HAS_NEW_FIELD && own->kind == CHECK_SHOWN_UNKNOWN) {
         reading = driver_reader_read_extended(observer->reader, message->decoded.body, note, &entries);
+    } else if (reading == DRIVER_HAS_NEW_FIELD && own->kind == CHECK_SHOWN_SNAPSHOT &&
+               carries_entries(observer, message->decoded.body)) {
+        /* Only an unknown message may bring both a snapshot and entries that no append has shown. */
+        own->kind = CHECK_SHOWN_UNKNOWN;
+        own->last = (struct rules_place){0};
     }
     observer->has_term_zero |= reading == DRIVER_HAS_TERM_ZERO;
     driver_count_message(observer, message, reading != DRIVER_UNREADABLE);
