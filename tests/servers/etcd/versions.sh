@@ -11,6 +11,11 @@ fi
 # shellcheck source=tests/servers/server/common.sh
 . "$(dirname "$0")/../server/common.sh"
 
+# passes TEST [PART]: another test passes on $etcd, or is skipped.
+passes() {
+    FAULTLINE_ETCD=$etcd sh "$root/tests/$1" "$faultline" ${2:+"$2"} >out || [ $? = 77 ] || fail "$* on $etcd"
+}
+
 previous=
 IFS=:
 for etcd in $FAULTLINE_ETCD_VERSIONS; do
@@ -21,9 +26,11 @@ for etcd in $FAULTLINE_ETCD_VERSIONS; do
             progress_notify = 5, compaction_batch = 2'
         on_etcd 0 ' 1 held' run case.lua
     fi
-    for test in claims bugs ../catalogue/fixed ../catalogue/variants; do
-        FAULTLINE_ETCD=$etcd sh "$here/$test.sh" "$faultline" >out || [ $? = 77 ] || fail "$test.sh on $etcd"
-    done
+    passes servers/etcd/claims.sh
+    passes servers/etcd/bugs.sh short
+    passes servers/etcd/bugs.sh long
+    passes script/catalogue/fixed.sh
+    passes script/catalogue/variants.sh
     if [ -n "$previous" ]; then
         gives 0 ' 0 did not' run "$root/scenarios/servers/upgrade.lua" --seeds 1 --jobs 1 --server etcd \
             --server-binary "$previous" --server-binary "new=$etcd" --param "downgrade=$([ "$minor" -ge 6 ] && echo true || echo false)"
@@ -33,6 +40,6 @@ for etcd in $FAULTLINE_ETCD_VERSIONS; do
     fi
     previous=$etcd
 done
-on_etcd 0 ' 41 held' run "$root/scenarios/servers/claims" --seeds 1 --jobs 1 --param tls=true --param auth=true
+on_etcd 0 ' 47 held' run "$root/scenarios/servers/claims" --seeds 1 --jobs 1 --param tls=true --param auth=true
 FAULTLINE_ETCD=$etcd sh "$here/operations.sh" "$faultline" >out || fail "operations.sh on $etcd"
 finish

@@ -154,9 +154,9 @@ if [ -n "${FAULTLINE_DEEP:-}" ]; then
 
     test_case "the fuzzer and the claims hold on a sound manifest"
     manifest sound
-    gives 0 ' held ' fuzz "$file" --server etcd --images images --known shipped # etcd has bugs of its own.
+    gives 0 '^1 scenario: 1 held' fuzz "$file" --server etcd --images images --known shipped # etcd has bugs of its own.
     gives 0 ' 0 did not' run "$root/scenarios/servers/claims" --deployment "$file" --server etcd --images images --seeds 1 \
         --claims
-    has '^bootstrap.all .* held$'
+    has '^  held  *bootstrap.all '
 fi
 finish

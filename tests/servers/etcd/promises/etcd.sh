@@ -12,7 +12,12 @@ first=${FAULTLINE_SEED:-15} count=2
 [ "${FAULTLINE_DEEP:-}" != 1 ] || count=50
 verdicts() {
     "$faultline" run "$here/operator_steps.lua" --param "first=$first" \
-        --param "last=$((first + count - 1))" "$@" | sed -En 's/^  (held|violated|not judged) +(plan [^(]*).*/\1 \2/p'
+        --param "last=$((first + count - 1))" --json verdicts.json "$@" >/dev/null || :
+    python3 -c 'import json
+for scenario in json.load(open("verdicts.json"))["scenarios"]:
+    if scenario["verdict"] in ("held", "violated", "not judged"):
+        print(scenario["verdict"], scenario["name"])'
+    rm verdicts.json
 }
 verdicts >core
 verdicts --server etcd --server-binary "$etcd" >server

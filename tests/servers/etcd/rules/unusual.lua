@@ -67,7 +67,7 @@ if param("deep", false) then
       local client = c:client { endpoints = c:await_leader() }
       -- A comparison fills the log, but not the database.
       local large = { compare = { { "k", "value", "=", ("x"):rep(1 << 20) } }, success = { { "put", "k", "v" } } }
-      for _ = 1, 66 do expect(client:txn(large)) end
+      for _ = 1, 66 do expect(client:txn(large) ~= false) end
       c[1]:power_off()
       c[1]:restart()
       c:await_healthy()

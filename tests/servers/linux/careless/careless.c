@@ -113,8 +113,11 @@ static void serve(int fd, const char *request)
     while (slot < state.count && strcmp(state.pairs[slot][0], key) != 0) {
         slot++;
     }
+    if (is_put && slot == 255) {
+        reply(fd, "FULL");
+        return;
+    }
     if (is_put) {
-        require(slot < 255, "too many keys");
         state.count += slot == state.count;
         strcpy(state.pairs[slot][0], key);
         strcpy(state.pairs[slot][1], value);
