@@ -58,8 +58,29 @@ static bool overlaps(const struct sim_fault_span *span, struct diagnosis_period 
     return span->from_ns <= period.to_ns && (span->to_ns > period.from_ns || span->from_ns >= period.from_ns);
 }
 
+static bool causes_outage(const struct recorded_fault *fault, const void *context);
+
+/* A partition replaces the faults before it, and may keep all their links cut. Such a fault lasts, for its victims,
+ * until one of those links delivers again. */
+static uint64_t effect_end_ns(const struct diagnosis *diagnosis, const struct recorded_fault *fault)
+{
+    uint64_t end_ns = DIAGNOSIS_NEVER;
+    bool has_link = false;
+    for (uint32_t slot = 0; slot < diagnosis->outages.count; slot++) {
+        const struct diagnosis_outage *outage = &diagnosis->outages.items[slot];
+        bool is_cut_until_then =
+            outage->period.from_ns < fault->span.to_ns && fault->span.to_ns <= outage->period.to_ns;
+        if (is_cut_until_then && causes_outage(fault, outage) && outage->period.to_ns <= end_ns) {
+            end_ns = outage->period.to_ns;
+            has_link = true;
+        }
+    }
+    return has_link ? end_ns : fault->span.to_ns;
+}
+
 static void add_fault(struct diagnosis_inquiry *inquiry, uint32_t parent, struct recorded_fault fault)
 {
+    uint64_t end_ns = effect_end_ns(inquiry->journal, &fault);
     sim_fault_label(inquiry->journal->world, &fault.span);
     (void)diagnosis_add(inquiry, parent,
                         (struct diagnosis_reason){.kind = DIAGNOSIS_FAULT,
@@ -67,7 +88,7 @@ static void add_fault(struct diagnosis_inquiry *inquiry, uint32_t parent, struct
                                                   .machine = fault.machine,
                                                   .line = fault.line,
                                                   .from_ns = fault.span.from_ns,
-                                                  .to_ns = diagnosis_end(inquiry, fault.span.to_ns)},
+                                                  .to_ns = diagnosis_end(inquiry, end_ns)},
                         fault.span.label);
 }
 
