@@ -109,6 +109,7 @@ failure("conflict", function(c)
   c:heal()
   sleep(2*TIMEOUT + 1*s)
   for i = 1, 30 do writer:put("later", "v" .. i) end
+  sleep(TIMEOUT) -- The old leader can win only with the whole log.
 
   for _, m in ipairs(rest) do m:clock { drift = -0.9 } end
   if log.leader then log.leader:crash() end
