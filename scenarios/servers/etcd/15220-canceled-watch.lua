@@ -10,5 +10,9 @@ scenario "progress, and then a compaction" {
     client:watch("k", { rev = 3 }):progress()
     expect(client:compact(4))
     sleep(1*s)
+
+    local watch = client:watch("k") -- With the fix, only this watch has an event to check.
+    expect(client:put("k", "v"))
+    expect(watch:next())
   end,
 }

@@ -6,6 +6,8 @@ scenario "a nested transaction writes a key without permission" {
   seeds = 10,
   cluster = { members = 1, auth = true },
   run = function(c)
-    common.user(c, "readwrite", "a"):txn { success = { { "txn", { success = { { "put", "b", "v" } } } } } }
+    local user = common.user(c, "readwrite", "a")
+    expect(user:put("a", "v"))
+    user:txn { success = { { "txn", { success = { { "put", "b", "v" } } } } } }
   end,
 }

@@ -26,7 +26,7 @@ static struct {
     long generation;
     long saved_at; /* Monotonic seconds. */
     int count;
-    char pairs[256][2][32];
+    char pairs[1024][2][32];
 } state;
 
 static bool makes(const char *name)
@@ -113,11 +113,8 @@ static void serve(int fd, const char *request)
     while (slot < state.count && strcmp(state.pairs[slot][0], key) != 0) {
         slot++;
     }
-    if (is_put && slot == 255) {
-        reply(fd, "FULL");
-        return;
-    }
     if (is_put) {
+        require(slot < 1023, "too many keys");
         state.count += slot == state.count;
         strcpy(state.pairs[slot][0], key);
         strcpy(state.pairs[slot][1], value);

@@ -13,11 +13,6 @@ local function call(m, request)
 end
 
 function driver.get(m, key) return call(m, "GET " .. key) end
-
-function driver.put(m, key, value)
-  local reply = call(m, "PUT " .. key .. " " .. value)
-  if reply == "FULL" then reject("the server has no room for another key") end
-  return reply ~= nil
-end
+function driver.put(m, key, value) return call(m, "PUT " .. key .. " " .. value) ~= nil end
 
 return driver
