@@ -77,8 +77,13 @@ static const struct sim_link_options *link_options(const struct sim_machine *fro
 static bool is_link_healthy(const struct sim_machine *from, const struct sim_machine *to)
 {
     uint32_t resources = SIM_HINDERS_DELIVERY | SIM_HINDERS_ORDER | SIM_HINDERS_UNIQUENESS;
-    return sim_link_is_free_of(from, to, resources, SIM_DEGREE_MILD) &&
-           from->out[to->number].free_ns <= from->world->now_ns + 5 * SECOND_NS;
+    const struct sim_link *link = &from->out[to->number];
+    uint64_t soon_ns = from->world->now_ns + 5 * SECOND_NS;
+
+    /* A message that left under a longer latency holds up those behind it. */
+    uint64_t trip_ns = sim_reach_longest(&link_options(from, to)->latency) + sim_distance_ns(from, to);
+    bool has_backlog = link->free_ns > soon_ns || link->last_arrival_ns > soon_ns + trip_ns;
+    return sim_link_is_free_of(from, to, resources, SIM_DEGREE_MILD) && !has_backlog;
 }
 
 uint64_t sim_reach_longest(const struct sim_dist *dist)
