@@ -77,9 +77,11 @@ const char *sim_machine_skew(struct sim_world *world, sim_machine_number number,
 {
     struct sim_machine *machine = sim_machine_at(world, number);
     sim_fault_set(world, SIM_KIND_SKEW, number, 0, skew_ns != machine->clock.wall_offset_ns);
+    int64_t jump_ns = skew_ns - machine->clock.wall_offset_ns;
     machine->clock.wall_offset_ns = skew_ns;
     char words[SIM_FAULT_WORDS];
     sim_shift_words("wall clock is off by", skew_ns, words);
+    world->recorder.span_ns = jump_ns;
     clock_changed(machine, words);
     return NULL;
 }
