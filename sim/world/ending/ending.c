@@ -439,7 +439,8 @@ static void advance(struct sim_world *world, const struct ending_clusters *clust
     struct sim_ending *ending = world->ending;
     uint64_t members = ending_converged_members(clusters);
     if (ending->phase == CONVERGE) {
-        ending->patience_end_ns = world->now_ns + patience_ns(world);
+        /* The removal of a hindrance may have allowed more, for a backlog that convergence has not waited for. */
+        postpone(&ending->patience_end_ns, world->now_ns + patience_ns(world));
         enter(world, sim_final_probes_begin(world, members) ? PROBE : READ_ONLY);
         if (is_probing(world)) {
             allow_for_backoff(world);
