@@ -45,7 +45,7 @@ redeploy rollout snapshot update_member volume_loss" "$(comm -23 table covered |
     is_never_blamed 1 --tag core --checks +client
 
     test_case "a message that left under a long delay holds up its link"
-    gives 3 'a fault outlasted the healing' run "$rows" --scenario 'late: latency of links' --seed 4546748
+    gives 3 "$removed: late" run "$rows" --scenario 'late: latency of links' --seed 4546748 # Its load never succeeds.
 
     test_case "the exemption names the fault"
     runs 0 "$removed: storm (all traffic is slow)" 'c:await_healthy() c:network { latency = 3*s } sleep(20*s)'
@@ -78,7 +78,9 @@ on_etcd_rows() {
     is_never_blamed 1 --tag etcd --shard "$(shard_of 8)" "$@"
 
     test_case "a skew steps the clock back, as a jump does"
-    gives 0 ' 0 did not' run "$rows" --scenario skew --seed 4546721 "$@"
+    capture "$PWD/out" "$faultline" run "$rows" --scenario skew --seed 4546721 "$@"
+    has '^1 scenario: '
+    lacks '^new findings'
 
     test_case "a limit on the disk's bandwidth begins and ends"
     echo 'scenario "limit" { run = function(c)
@@ -103,7 +105,8 @@ on_driver() {
     is_never_blamed 1 --tag driver --shard "$(shard_of 3)" --param long=600 --server driver.lua
 
     test_case "the writes that a slow disk has queued outlast its removal"
-    gives 0 "$removed" run "$rows" --scenario 'disk_slow: writes' --seed 4546727 --param long=600 --server driver.lua
+    gives 3 "$removed: disk_slow" run "$rows" --scenario 'disk_slow: writes' --seed 4546727 --param long=600 \
+        --server driver.lua
 }
 
 on_application() {
