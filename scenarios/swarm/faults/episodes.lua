@@ -57,11 +57,14 @@ episodes.comeback = {
 
     local near = { victim, choose { on.followers[2], on.followers[2], c[#c] } }
     c:inject("isolate", { on = near[2] })
-    on.clients[on.leader.name]:put("k", ("x"):rep(8*KiB)) -- Only a write of several pages tears.
+    -- The built-in core stores the whole batch in one write, which tears only if it has several pages.
+    local size, point = 8*KiB, "before:sync"
+    if not offers("model") then size, point = choose { 1, 8*KiB, 8*KiB }, nil end
+    on.clients[on.leader.name]:put("k", ("x"):rep(size))
     changes.come_back(on, victim, near, function()
       absence:undo()
       sleep(E)
-    end, offers("model") and "before:sync" or nil) -- The built-in core stores the whole batch in one write.
+    end, point)
     return true
   end,
 }
