@@ -28,5 +28,5 @@ caught short_write '^progress: \|^expect: .*await_healthy' slow
 caught eintr 'epoll_wait: Interrupted' pause
 caught unreachable 'connect: No route to host' power_off 2
 caught monotonic '^progress: ' power_off
-[ "${FAULTLINE_DEEP:-}" != 1 ] || gives 0 '1 held' fuzz --server driver.lua --seeds 300
+[ "${FAULTLINE_DEEP:-}" != 1 ] || gives 0 '2 held, 0 did not' fuzz --server driver.lua --seeds 300
 finish

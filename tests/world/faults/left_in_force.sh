@@ -24,7 +24,8 @@ is_never_blamed() {
     capture "$PWD/out" "$faultline" run "$rows" --seeds "$seed..$last" --db runs.db "$@"
     has ' held'
     is "blamed runs" "" "$(sqlite3 runs.db "SELECT scenario, seed, sentence FROM runs
-        WHERE verdict NOT IN ('held', 'known') AND sentence NOT LIKE '%a fault outlasted the healing: %(%)%'")"
+        WHERE verdict != 'held' AND sentence NOT LIKE '%; note: known bug %'
+        AND sentence NOT LIKE '%a fault outlasted the healing: %(%)%'")"
 }
 
 # shard_of COUNT: the core runs every row. A real program runs the share that the seed chooses, or all in a deep test.
