@@ -157,6 +157,6 @@ if [ -n "${FAULTLINE_DEEP:-}" ]; then
     gives 0 '^1 scenario: 1 held' fuzz "$file" --server etcd --images images --known shipped # etcd has bugs of its own.
     gives 0 ' 0 did not' run "$root/scenarios/servers/claims" --deployment "$file" --server etcd --images images --seeds 1 \
         --claims
-    has '^  held  *bootstrap.all '
+    has '^bootstrap.all .* held$'
 fi
 finish
