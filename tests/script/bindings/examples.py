@@ -28,9 +28,11 @@ def sound_runs(page, work):
             (work / f"block{number}.lua").write_text(body, encoding="utf-8")
             yield f"block{number}.lua", False
         elif language == "sh" and "exit" not in options:
-            for edit, name in re.findall(r"^(sed -i .* ([\w-]+\.lua))$", body, re.M):
-                if (work / name).exists():  # The page corrects a scenario that has failed.
-                    subprocess.run(edit, shell=True, cwd=work, check=True)
+            for edit in re.findall(r"^sed -i (.*\.lua)$", body, re.M):  # The page corrects a scenario that has failed.
+                script, *names = shlex.split(edit)
+                for name in names:
+                    if (work / name).exists():
+                        subprocess.run(["sed", "-i", script, name], cwd=work, check=True)
             for name, rest in re.findall(r"faultline run ([\w-]+\.lua)(.*)", body):
                 if (work / name).exists() and not re.search(r"--(core|known|program|server(?! etcd))\b", rest):
                     yield name, "--server etcd" in rest
