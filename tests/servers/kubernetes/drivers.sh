@@ -81,8 +81,8 @@ if [ "${FAULTLINE_DEEP:-}" = 1 ]; then
     rm images/redis.tar
     flock "$DEBS" sh "$example/image.sh" images/zookeeper.tar
 
-    test_case "ZooKeeper holds, but for its known bugs"
-    checks 0 'are the pods zk-1, zk-2, zk-3' fuzz "$example/zookeeper.yaml" --server zookeeper --known shipped
+    test_case "ZooKeeper holds"
+    checks 0 'are the pods zk-1, zk-2, zk-3' fuzz "$example/zookeeper.yaml" --server zookeeper
 
     test_case "ZooKeeper loses its data on an emptyDir"
     sed '/volumeClaimTemplates/,$d; s/volumes: \[/&{name: data, emptyDir: {}}, /' "$example/zookeeper.yaml" >empty.yaml

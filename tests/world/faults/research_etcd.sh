@@ -30,6 +30,5 @@ write_case 'c:await_leader()' 'election = 51*s'
 gives 2 'rejects its options' run case.lua "$@"
 
 test_case "every experiment runs"
-[ "${FAULTLINE_DEEP:-}" != 1 ] || ends 0 sweep "$research" --seeds 1 --param rounds=2 --param duration=3 -q \
-    --known shipped "$@"
+[ "${FAULTLINE_DEEP:-}" != 1 ] || ends 0 sweep "$research" --seeds 1 --param rounds=2 --param duration=3 -q "$@"
 finish
