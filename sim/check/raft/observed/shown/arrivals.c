@@ -198,9 +198,9 @@ void check_shown_arrived(struct check_rules *rules, const struct check_shown_mes
         shown_member(rules, own->from)->queried |= shown_bit(own->to);
     }
     /* The candidate's other requests have shown the campaign, and this may be one more. */
-    const struct shown_member *sender = shown_member(rules, own->from);
-    if (is_unknown && sender->campaign_term > sender->led_term) {
-        shown_peer(rules, rules_term(rules, member->cluster, sender->campaign_term), own->to)->asked_by |=
+    if (is_unknown && may_have_won) {
+        raft_term number = shown_member(rules, own->from)->campaign_term;
+        shown_peer(rules, rules_term(rules, member->cluster, number), own->to)->asked_by |=
             shown_bit(own->from);
     }
     if (own->kind == CHECK_SHOWN_APPEND && message->is_bulky) {
