@@ -30,6 +30,7 @@ scenario "a cluster serves once a quorum has started" {
         if not m[i].alive then c:start(m[i]) end
       end
     end
+    local has_served = false
     claim("bootstrap.all", function()
       if common.is_etcd then
         local client = c:client { endpoints = common.all(c), timeout = 3*s }
@@ -41,11 +42,13 @@ scenario "a cluster serves once a quorum has started" {
       while not c:is_quorum({ table.unpack(m, 1, quorum_size) }, m) do quorum_size = quorum_size + 1 end
       start(quorum_size)
       record("quorum_to_write", common.time_to_write(c, { m[1] }))
+      has_served = true
       start(#c)
       c:await_healthy()
       expect(m[#c].cluster_id == m[1].cluster_id, "the late member joins the same cluster")
     end)
     start(#c)
+    if not has_served then common.try_to_write(c) end -- A run without a successful write is not judged.
   end,
 }
 
@@ -139,7 +142,10 @@ scenario "repairing a failed bootstrap takes longer than starting again" {
       -- Each has an election of random length. For etcd, the median over all seeds decides.
       if not common.is_etcd then expect(repair >= now() - began, "the repair takes longer") end
     end, common.FAULT_TOLERANT)
-    if not repair then start_again(c) end
+    if not repair then
+      start_again(c)
+      common.try_to_write(c) -- A run without a successful write is not judged.
+    end
   end,
   expect = common.on_etcd { { stat = "median", of = "repair_over_restart", min = 1 } },
 }

@@ -53,6 +53,10 @@ fi
 
 download dqlite
 gives 0 '^ok *a survivor is forced' server dqlite
+for name in dqlite nats; do
+    test_case "$name is judged although it does not serve until the bootstrap is complete"
+    gives 0 '4 held' run scenarios/servers/claims/bootstrap.lua --server $name --seeds 1
+done
 if grep -q '^12' /etc/debian_version; then
     for bug in repeated-write stale-read failed-append first-start no-configuration repeated-join \
         reply-without-leader interrupted-truncation freed-transfer mirrored-term closed-connection stale-addresses; do
