@@ -131,7 +131,6 @@ bool campaign_is_measured_metric(const char *name)
                                         "controllers_on_failed_share",
                                         "holders_ping",
                                         "earlier_failed_share",
-                                        "etcd_forward_time",
                                         "fault_time",
                                         "faults_lasting",
                                         "faults_missing",

@@ -478,31 +478,6 @@ static void add_holders(struct campaign_table *table)
     add_note(table, campaign_text_close(&text));
 }
 
-/* A holder renews after a third of its TTL, so the other two must outlast the wait and a retry. */
-static void add_forwarded_renewals(struct campaign_table *table)
-{
-    double wait_s = range_of(table, "etcd_forward_time").worst;
-    double needed_s = ceil(1.5 * (wait_s + 1));
-    bool is_too_short = false;
-    for (const struct campaign_row *row = table->rows; row < table->rows + table->row_count; row++) {
-        bool has_ttl = row->tally && campaign_tally_metric(row->tally, "surviving_ttl_time") &&
-                       campaign_measured_of(row->tally, "ttls_all_lost").worst == 0;
-        bool is_silent = row->mode->id == SIM_MODE_LEADER || row->mode->id == SIM_MODE_SITE;
-        is_too_short |= has_ttl && is_silent && !campaign_is_further_fault(row->tally) &&
-                        campaign_measured_of(row->tally, "surviving_ttl_time").worst < needed_s;
-    }
-
-    if (wait_s > 0 && is_too_short) {
-        struct campaign_text_stream text;
-        fprintf(campaign_text_open(&text),
-                "Unlike this core, etcd can wait %g s for a renewal that it has forwarded to a silent "
-                "leader, so choose "
-                "a TTL of at least %g s.",
-                wait_s, needed_s);
-        add_note(table, campaign_text_close(&text));
-    }
-}
-
 static void add_doubts(struct campaign_table *table, const struct campaign_row *row)
 {
     struct campaign_text_stream text;
@@ -550,7 +525,6 @@ void campaign_table_init(struct campaign_table *table, const struct campaign *ca
     table->caption = caption_of(table, campaign);
     add_controllers(table);
     add_holders(table);
-    add_forwarded_renewals(table);
     add_client_gap(table);
     add_repeated_stops(table);
     add_earlier_failures(table);

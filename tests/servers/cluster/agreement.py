@@ -45,13 +45,9 @@ def ttl_steps(metrics):
     return TTLS.index(safe["min"]), len(TTLS) - 1 if metrics["ttls_all_lost"]["max"] else TTLS.index(safe["max"])
 
 
-def is_known_miss(row, name, found, low, high):
-    """Three traced differences; README.md explains them."""
-    if name == "recovery_time":
-        lacks_arp = row in ("machine dies", "leader loses", "most members") and found < low and high < 9
-        return lacks_arp or (row == "cut off" and is_old and high < found < high + 1.5)
-    limits = {"ttl": 15, "holders_gave_up_share": high + 0.5}
-    return row in ("leader loses", "cut off") and name in limits and high < found <= limits[name]
+def is_known_miss(row, name, found, high):
+    """The peers of etcd 3.4 connect again a second after a partition has healed, and the core's at once."""
+    return is_old and row == "cut off" and name == "recovery_time" and high < found < high + 1.5
 
 
 def compare(row, core, real):
@@ -61,12 +57,12 @@ def compare(row, core, real):
             low, high, found = core[name]["min"], core[name]["max"], real.get(name, {}).get("median", float("inf"))
             below, above = (max(0.2 * low, 0.5), max(0.2 * high, 0.5)) if margin is None else (margin, margin)
             cell = f"{name} is {found:.3g} on etcd, and {low:.3g} to {high:.3g} on the core"
-            yield cell, low - below <= found <= high + above, is_known_miss(row, name, found, low, high)
+            yield cell, low - below <= found <= high + above, is_known_miss(row, name, found, high)
     if "ttls_all_lost" in core:
         low, high = ttl_steps(core)
         found = min(ttl_steps(real), key=lambda step: abs(step - (low + high) / 2))  # Of three, that is like the median.
         cell = f"the safe TTL is {TTLS[found]} on etcd, and {TTLS[low]} to {TTLS[high]} on the core"
-        yield cell, low - 1 <= found <= high + 1, is_known_miss(row, "ttl", TTLS[found], TTLS[low], TTLS[high])
+        yield cell, low - 1 <= found <= high + 1, False
 
 
 def compare_row(row, seed):
