@@ -450,9 +450,9 @@ void campaign_print_scenario(struct campaign_printer *printer, const struct camp
         print_failures(printer, campaign, tally); /* The table has the verdict. */
         return;
     }
-    if (!printer->file || strcmp(printer->file, tally->scenario->file) != 0) {
+    if (strcmp(printer->file, tally->scenario->file) != 0) {
         fprintf(out, "%s\n", !campaign_is_loud(printer) ? campaign_short_path(tally->scenario->file) : tally->scenario->file);
-        printer->file = tally->scenario->file;
+        (void)snprintf(printer->file, sizeof printer->file, "%s", tally->scenario->file);
     }
     const struct campaign_verdict_reason *qualifying = campaign_qualifying_reason(tally);
     if (qualifying) {

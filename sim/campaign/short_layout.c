@@ -114,7 +114,7 @@ void campaign_short_print_subject(struct campaign_printer *printer,
     }
 
     if (file_count == 1) {
-        printer->file = plan->units[0].scenario->file;
+        (void)snprintf(printer->file, sizeof printer->file, "%s", plan->units[0].scenario->file);
         fputs(options->compose ? options->compose : campaign_short_path(printer->file), printer->out);
     } else {
         fprintf(printer->out, "%zu scenarios of %zu files", plan->unit_count, file_count);

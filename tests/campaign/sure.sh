@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# test (slow): PROGRAM
+# test (slow, sanitized): PROGRAM
 # sure.sh PROGRAM: `sweep --until-sure` gives trials to the points whose verdicts may be chance and to no others,
 # the same on any number of processes, and says which are still open when its budget ends.
 set -eu
