@@ -7,7 +7,6 @@
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/verdicts/verdict.h"
 
-#include <limits.h>
 #include <stdio.h>
 
 enum campaign_volume { CAMPAIGN_QUIET, CAMPAIGN_NORMAL, CAMPAIGN_LOUD };
@@ -18,7 +17,7 @@ struct campaign_printer {
     bool has_colour;
     bool with_claims;
     bool with_demands; /* Those that are met, too. */
-    char file[PATH_MAX]; /* The file named last. A copy, because a printer can outlive the plan. */
+    char file[FILENAME_MAX]; /* The file named last. A copy, because a printer can outlive the plan. */
     bool is_explaining; /* Omit the pointer to `explain`. */
     bool is_brief; /* Print only failures in full: see brief.h. */
     const struct campaign_failure *last; /* The failure that `last` stands for, or NULL. */
